@@ -7,9 +7,11 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/remote/operator"
 	"github.com/settle-cm/settle/cmd/internal/remote/payload"
+	"github.com/settle-cm/settle/cmd/internal/report/render"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/manifests/parse"
+	"github.com/settle-cm/settle/model"
 )
 
 // targeted is a command that accepts the --as flag.
@@ -31,7 +33,12 @@ func (a *app) findSelf(c command) *operator.Targets {
 
 // supplySelf adds this machine's inventory groups and variables to the manifest inputs, for a run with --as.
 func (a *app) supplySelf(ctx context.Context, src manifests.Source, o *project.LoadOptions, in *manifests.Inputs) *exit.Refusal {
-	refused := a.self.SupplySelf(ctx, payload.Options{Path: src.Path, Inputs: *in, Identities: o.Identities, Vault: o.Vault}, in)
+	printNote := func(note model.Problem) {
+		if !a.Quiet && !o.Needs.IsName() {
+			a.err.PrintText(render.WarningText(note, render.Options{Color: a.err.Color}))
+		}
+	}
+	refused := a.self.SupplySelf(ctx, payload.Options{Path: src.Path, Inputs: *in, Identities: o.Identities, Vault: o.Vault}, in, printNote)
 	if refused == nil || o.Needs.IsName() { // commands that only read the state work with a broken inventory
 		return nil
 	}

@@ -63,7 +63,7 @@ func (a *app) supplyHosts(ctx context.Context, src manifests.Source, o *project.
 	case isRun:
 		return p, exit.Refuse(exit.Usage, "%s: the manifest names hosts, which get the directory of a file: name the file, or give --local", src.Path)
 	default:
-		p, refused = operator.OpenPreview(ctx, head, a.previewed, payload.Options{Path: src.Path, Inputs: *in, Vault: o.Vault, Strict: o.Strict})
+		p, refused = operator.OpenPreview(ctx, head, a.previewed, payload.Options{Path: src.Path, Inputs: *in, Identities: o.Identities, Vault: o.Vault, Strict: o.Strict})
 	}
 	if p.Payload != nil && refused == nil {
 		p.Supply(in)
@@ -78,7 +78,10 @@ func addPreview(l *project.Loaded, p operator.Preview, strict bool) {
 			l.Files.Read[abs] = nil // so in a directory it is not taken for a manifest
 		}
 	}
-	problems, warnings := slices.Concat(l.Report.Problems, p.Problems).Sort(), p.Warnings
+	problems := slices.Concat(l.Report.Problems, p.Problems).Sort()
+	warnings := slices.DeleteFunc(p.Warnings, func(w model.Problem) bool { // l has the alerts of the first host
+		return w.IsAlert && slices.Contains(l.Report.Warnings, w)
+	})
 	if strict {
 		problems, warnings = project.RefuseWarnings(problems, warnings)
 	}

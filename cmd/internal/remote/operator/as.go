@@ -11,6 +11,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
 	"github.com/settle-cm/settle/cmd/internal/remote/payload"
 	"github.com/settle-cm/settle/manifests"
+	"github.com/settle-cm/settle/model"
 )
 
 // AsVariable is the environment variable equivalent of --as.
@@ -64,7 +65,8 @@ func (t *Targets) selectSelf(inv *inventory) *exit.Refusal {
 }
 
 // SupplySelf sets the inputs of a local run with --as to the variables and inventory that the host would get over ssh.
-func (t Targets) SupplySelf(ctx context.Context, o payload.Options, in *manifests.Inputs) *exit.Refusal {
+// It calls note for each note about a file in an inventory directory.
+func (t Targets) SupplySelf(ctx context.Context, o payload.Options, in *manifests.Inputs, note func(model.Problem)) *exit.Refusal {
 	if t.vault = o.Vault; t.Hosts == nil {
 		t.Hosts, t.isOfManifest = peekHead(o.Path, nil).Hosts, true
 	}
@@ -72,6 +74,9 @@ func (t Targets) SupplySelf(ctx context.Context, o payload.Options, in *manifest
 		return exit.Refuse(exit.Usage, "%s: %s needs a manifest in a file, and a file of hosts: write hosts: hosts.yaml, or give --hosts", o.Path, t.describeSelf())
 	}
 	inv, refused := t.readHosts(ctx, o.Path, strings.NewReader(""))
+	for _, n := range inv.fileNotes { // before the error, because the host may be in a skipped file
+		note(n)
+	}
 	if refused != nil {
 		return refused
 	}

@@ -17,7 +17,7 @@ type Preview struct {
 	*payload.Payload
 	Files    []string       // inventory and variable files
 	Problems model.Problems // errors that at least one host would report
-	Warnings model.Problems // warnings about the inventory
+	Warnings model.Problems // warnings about the inventory, and the alerts of every host
 }
 
 // Supply sets the inputs of a local load to the first host's variables and gathered facts.
@@ -61,7 +61,7 @@ func OpenPreview(ctx context.Context, head project.Head, as *string, o payload.O
 		refused = nil
 	}
 	p.Problems, p.Files = append(p.Problems, p.ListMissingFacts()...), append(p.Files, p.Facts().Path)
-	p.Warnings = p.WarnOfInventory(false)
+	p.Warnings = append(p.ListAlerts(), p.WarnOfInventory(false)...)
 	for _, h := range inv.selected {
 		if h.Stopped != nil {
 			p.Warnings = append(p.Warnings, model.Problem{Pos: h.Pos, Note: h.IsSpared, Advice: model.Advice{Message: h.Name + " has no login: " + h.Stopped.Error()}})

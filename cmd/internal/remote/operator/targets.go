@@ -160,6 +160,8 @@ type inventory struct {
 	edition  int      // the manifest's edition
 	files    []string // inventory files that were read or skipped
 
+	fileNotes model.Problems // about the files in inventory directories; Notes has them too
+
 	isReversed bool // process the groups in `order` last to first
 
 	own       map[string]bool // ids of the hosts in the manifest's `limit`; nil if there is none
@@ -184,7 +186,7 @@ func (t *Targets) readHosts(ctx context.Context, manifest string, stdin io.Reade
 		if refused := in.read(ctx, manifest); refused != nil {
 			return inv, refused
 		}
-		inv.files = in.skipped
+		inv.files, inv.fileNotes = in.skipped, in.options.Notes
 		for _, file := range in.files {
 			inv.files = append(inv.files, file.Path)
 		}

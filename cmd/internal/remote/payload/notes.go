@@ -32,6 +32,21 @@ func (p *Payload) NoteEdition() (notes model.Problems) {
 	return notes
 }
 
+// ListAlerts returns the notes that --quiet prints too, from the loads that Check made for the selected hosts.
+func (p *Payload) ListAlerts() (alerts model.Problems) {
+	for _, found := range p.checked {
+		if found == nil {
+			continue
+		}
+		for _, w := range found.Warnings {
+			if w.IsAlert && !slices.Contains(alerts, w) {
+				alerts = append(alerts, w)
+			}
+		}
+	}
+	return alerts.Sort()
+}
+
 // noteStale returns a note for each of the selected hosts' encrypted files whose keys differ from its recipients list.
 func (p *Payload) noteStale() model.Problems {
 	var paths []string
