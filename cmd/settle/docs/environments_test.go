@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// A reader creates the keys of secrets.md, the application of application.md, and then the environments of roles.md.
+// A reader creates the keys of secrets.md, the application of application.md, and then adds the environments of roles.md.
 func TestEnvironmentsGetTheirOwnSecrets(t *testing.T) {
 	t.Parallel()
 	w, err := newDocWorld(makeRoot(t))
@@ -29,19 +29,25 @@ func TestEnvironmentsGetTheirOwnSecrets(t *testing.T) {
 		}
 	}
 	typeBlock(findBlock(t, "secrets.md", "sort keys/*.pub"))
-	typeBlock(&docBlock{text: "$ mkdir -p ~/.ssh types/worker/templates && cp ~/demo-key ~/.ssh/id_ed25519\n"})
+	typeBlock(&docBlock{text: "$ mkdir -p ~/.ssh && cp ~/demo-key ~/.ssh/id_ed25519\n"})
 	typeBlock(findBlock(t, "application.md", "settle type add app"))
 	typeBlock(findBlock(t, "application.md", "vars_from:"))
-	for _, part := range []string{"description: a worker", "queue={{ name }}", "mkdir env", "overrides_from: env"} {
-		typeBlock(findBlock(t, "roles.md", part))
+	manifest := "edition: 3\nname: shop\ninclude: [shop.yaml]\nvars:\n"
+	for line := range strings.Lines(findBlock(t, "roles.md", "overrides_from: env").text) {
+		if key, _, _ := strings.Cut(line, ":"); slices.Contains([]string{"  env", "hierarchy", "overrides_from"}, key) {
+			manifest += line
+		}
 	}
-	typeBlock(&docBlock{text: `$ echo 'include: [shop.yaml]' >>settle.yaml
+	if err := w.put("settle.yaml", manifest); err != nil {
+		t.Fatal(err)
+	}
+	typeBlock(&docBlock{text: `$ mkdir env
 $ settle secret set env/production.yaml.age session_key --generate
 …
 $ settle validate -q --strict --var env=production
 note: shop.yaml:…: vars_from: session_key comes from shop-secrets.yaml.age, which overrides the value for "production" in env/production.yaml.age; …
 valid: …
-$ rm env/production.yaml.age
+$ rm -r env
 `})
 	typeBlock(findBlock(t, "roles.md", "mv -n shop-secrets.yaml.age"))
 	for _, env := range []string{"test", "production"} {
