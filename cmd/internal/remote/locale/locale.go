@@ -47,8 +47,8 @@ func failsToLoad(ctx context.Context, name string) bool {
 	return stderr.Len() > 0
 }
 
-// isInstalled reports whether dir, glibc's directory of locales, has the named locale. It saves starting a program in the
-// usual case, and does not find aliases or locales in other directories.
+// isInstalled reports whether dir, glibc's directory of locales, has the named locale. It reads the files itself, so that
+// `plan --no-guards` starts no program for an installed locale. It does not find aliases or locales in other directories.
 func isInstalled(dir, name string) bool {
 	name = normalize(name)
 	if _, err := os.Stat(filepath.Join(dir, name, "LC_CTYPE")); err == nil {
