@@ -79,6 +79,9 @@ func (s *server) differs(c *change) (bool, error) {
 	case c.dir:
 		return c.directoryDiffers()
 	case c.gone:
+		if c.have.Kind == disk.Regular {
+			c.before, _ = s.readDeclared(c.path) // only for the diff: an unreadable file is removed too
+		}
 		return c.have.Kind != disk.Missing, nil
 	case c.have.Kind == disk.Directory, c.have.Kind == disk.Special:
 		return false, fmt.Errorf("%s is %s, not a file", c.path, c.have.Kind)

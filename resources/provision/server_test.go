@@ -43,6 +43,20 @@ func TestConfigurationElsewhere(t *testing.T) {
 	s.want(s.apply("config_file: else/where/choria.conf"), model.Stable, "as the helper says")
 }
 
+func TestDiffShowsTheLinesOfARemovedPolicy(t *testing.T) {
+	s := newSite(t)
+	s.answers(minimal(`, "action_policies": {}`))
+	path := s.write("etc/policies/old.policy", "policy default deny\ntoken = hunter2\n")
+	s.write("etc/policies/huge.policy", strings.Repeat("x", model.MaxReply+1)) // too large to be read
+	want := "--- " + path + "\n+++ /dev/null\n@@ -1,2 +0,0 @@\n-policy default deny\n-token = ***\n"
+	plan := s.walkWith(engine.Preview, s.manifest(""), true)
+	apply := s.apply("")
+	if !strings.Contains(plan.Diff, want) || !strings.Contains(apply.Diff, want) {
+		t.Errorf("the plan shows\n%s\nand the apply\n%s\nwant\n%s", plan.Diff, apply.Diff, want)
+	}
+	s.want(apply, model.Changed, "policies/huge.policy removed, policies/old.policy removed, server.conf written")
+}
+
 func TestPoliciesArePruned(t *testing.T) {
 	s := newSite(t)
 	s.answers(minimal(`, "action_policies": {"a.policy": "A"}, "opa_policies": {"a.rego": "R"}`))
