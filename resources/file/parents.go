@@ -38,7 +38,7 @@ func (f *file) addParents(s *summary, c *comparison, isPlan bool) {
 		s.initial = append(s.initial, model.Cause{Kind: model.CauseInitial, Object: model.PathObject(c.path), Property: propParent, To: dir})
 	}
 	if len(dirs) > 0 && !f.sameParents {
-		s.notes = append(s.notes, f.noteParentsOfRoot(c.ahead, dirs)...)
+		s.notes = append(s.notes, f.noteParentsOfRoot(c.ahead, dirs, isPlan)...)
 	}
 }
 
@@ -110,7 +110,7 @@ func (f *file) checkBehindLink(dir string, linkOwner uint32) error {
 }
 
 // noteParentsOfRoot returns a note if some of the new directories will belong to root inside the home of the file's owner.
-func (f *file) noteParentsOfRoot(ahead *model.Foresight, dirs []string) []string {
+func (f *file) noteParentsOfRoot(ahead *model.Foresight, dirs []string, isPlan bool) []string {
 	home := f.findOwnersHome(ahead)
 	if home == "" {
 		return nil
@@ -122,8 +122,11 @@ func (f *file) noteParentsOfRoot(ahead *model.Foresight, dirs []string) []string
 	if first < 0 {
 		return nil
 	}
-	return []string{fmt.Sprintf("parents: true gives %s to root, so %s cannot write there; set same_parents: true on this resource, or declare the directory with its owner",
-		model.ListPaths(dirs[first:]), f.owner)}
+	advice := "declare each directory with its owner" // same_parents does not change a directory that an apply has created
+	if isPlan {
+		advice = "set same_parents: true on this resource, or " + advice
+	}
+	return []string{fmt.Sprintf("parents: true gives %s to root, so %s cannot write there; %s", model.ListPaths(dirs[first:]), f.owner, advice)}
 }
 
 // findOwnersHome returns the home of the file's owner, or "" if the owner is root or runs settle. It also returns "" for
