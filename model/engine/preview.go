@@ -248,7 +248,18 @@ func isInSync(t *Task, d *model.Decision) bool {
 	case d.Action == model.ActionRemove, t.Resource.Removal, t.Resource.Footprint.Purge != nil: // it would delete what t.Upstream creates
 		return false
 	}
-	return t.MayBy == "" && !dependsOnRead(t, d)
+	return t.MayBy == "" && !dependsOnRead(t, d) && !mayGetNewSource(t)
+}
+
+// mayGetNewSource reports whether an earlier resource, such as a build or a checkout, may rewrite a file that the resource
+// copies. That would be a deployment. A role's sources are usually its own scripts, so they count only if the manifest
+// passes them, or if the plan changes them.
+func mayGetNewSource(t *Task) bool {
+	about := t.Resource.Spec.About()
+	return slices.ContainsFunc(about.Sources, func(source string) bool {
+		_, changes := t.Ask.Ahead.Peek(model.PathObject(source))
+		return changes || t.Resource.Role == nil || about.ProjectFiles[source] != ""
+	})
 }
 
 // describeCondition returns a message that explains when a resource that is up to date now would need a change.

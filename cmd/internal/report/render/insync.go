@@ -1,8 +1,6 @@
 package render
 
 import (
-	"slices"
-
 	"github.com/settle-cm/settle/cmd/internal/report/escape"
 	"github.com/settle-cm/settle/cmd/internal/report/fold"
 	"github.com/settle-cm/settle/model"
@@ -21,26 +19,38 @@ func listInSync(r *model.Report, opts Options) (list []*model.ResourceReport) {
 	return list
 }
 
-// inSyncRows returns the row that counts the resources of listInSync, if there are any. The row names the changes that they
-// depend on.
+// inSyncRows returns the row that counts the resources of listInSync, if there are any. A single resource gets its own row.
 func inSyncRows(r *model.Report, opts Options) []row {
 	list := listInSync(r, opts)
-	if len(list) == 0 {
+	switch len(list) {
+	case 0:
 		return nil
-	}
-	var upstream []string
-	for _, o := range list {
-		if id := o.Causes[0].Object.Name; !slices.Contains(upstream, id) {
-			upstream = append(upstream, id)
-		}
+	case 1:
+		return []row{resourceRow(r, list[0], opts)}
 	}
 	return []row{{
 		symbol: maySymbol,
 		color:  symbolColors[maySymbol],
 		id:     model.CountNoun(len(list), "resource"),
 		status: statusText(model.MayRun),
-		note:   escape.Text("no change needed now, but maybe after " + model.ListPaths(upstream) + "; -v shows all"),
+		note:   escape.Text("no change needed now, but maybe after " + model.ListPaths(listUpstream(list)) + "; -v shows all"),
 	}}
+}
+
+// listUpstream returns the ids of the resources that those in list depend on, each once. It omits the members of list,
+// because they have no row.
+func listUpstream(list []*model.ResourceReport) (ids []string) {
+	omitted := map[string]bool{}
+	for _, o := range list {
+		omitted[o.ID] = true
+	}
+	for _, o := range list {
+		if id := o.Causes[0].Object.Name; !omitted[id] {
+			omitted[id] = true
+			ids = append(ids, id)
+		}
+	}
+	return ids
 }
 
 // inSyncBlock returns a collapsible Markdown table of the resources that inSyncRows counts, or "".
@@ -48,6 +58,9 @@ func inSyncBlock(r *model.Report) string {
 	var rows []string
 	for _, o := range listInSync(r, Options{}) {
 		rows = append(rows, markdownRow(resourceRow(r, o, Options{})))
+	}
+	if len(rows) < 2 {
+		return ""
 	}
 	m := markdownReport{left: markdownLimit}
 	m.table(model.CountNoun(len(rows), "resource")+" that may run, with no change needed now", rows)
