@@ -106,11 +106,12 @@ func (s spareHost) releaseBadly(t *testing.T) {
 	s.underTraffic(t, func() {
 		s.expect(t, spareTools+"build crashing; settle apply", 1, rejected, "no module named payments", "is now held", "!restarted")
 		s.expect(t, "settle apply", 1, "held: app_version#shop", "!no module named payments")
-		s.expect(t, spareTools+"build broken; sed -i 's/^\\( *\\)health: .*/&\\n\\1patience: 8s/' settle.yaml; settle apply", 1,
-			rejected, "8100/health answers with status 500", "!restarted")
+		t.Log("a release also gets its trial if the running version lacks the new health path")
+		s.expect(t, spareTools+`build broken; sed -i.old 's|health: .*|health: /up\n          patience: 8s|' settle.yaml; settle apply`, 1,
+			rejected, "8100/up answers with status 500, after a patience of 8s", "!restarted")
 	}, "v2")
 	s.expectOnlyMain(t, "v2")
-	s.expect(t, "sed -i /patience/d settle.yaml; ls /opt/settle-app/shop/commits/*/used | wc -l", 0, "2")
+	s.expect(t, "mv settle.yaml.old settle.yaml; ls /opt/settle-app/shop/commits/*/used | wc -l", 0, "2")
 }
 
 func (s spareHost) killDuringRestart(t *testing.T) {

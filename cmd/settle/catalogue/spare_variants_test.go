@@ -28,6 +28,7 @@ func TestSpareVariants(t *testing.T) {
 		{"killed trial", s.killTrial},
 		{"reboot", s.rebootDuringRestart},
 		{"urgent fix", s.fixBrokenVersion},
+		{"new files", s.releaseWithFiles},
 		{"ports", s.changePorts},
 	})
 }
@@ -121,9 +122,17 @@ func (s spareHost) rebootDuringRestart(t *testing.T) {
 func (s spareHost) fixBrokenVersion(t *testing.T) {
 	t.Helper()
 	s.expect(t, spareTools+dropIn+`systemctl stop app-shop; override app-shop '/bin/sleep infinity'; systemctl start app-shop; override app-shop
-build crashing-on-8100; settle apply`, 0, "restarted")
+build crashing-on-8100; settle apply`, 0, "restarted", "note: ", "was not tried on the spare port")
 	s.expectOnlyMain(t, "crashing-on-8100")
 	s.expect(t, spareTools+"build v4; settle apply", 0)
+}
+
+// releaseWithFiles declares, below the application, a file and a directory without which the new version cannot start.
+func (s spareHost) releaseWithFiles(t *testing.T) {
+	t.Helper()
+	s.expect(t, `sed -i 's|command: |restart_on: file#conf\n          writable: /srv/uploads\n          command: cat /etc/shop.conf; |' settle.yaml
+echo '  - file: [conf: {path: /etc/shop.conf, content: a, mode: "0644"}, /srv/uploads: {ensure: directory, owner: shop}]' >>settle.yaml
+settle apply --strict`, 0, "restarted", "!not tried")
 }
 
 func (s spareHost) changePorts(t *testing.T) {

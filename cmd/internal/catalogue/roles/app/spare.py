@@ -16,13 +16,14 @@ import fcntl
 import http.client
 import json
 import os
+import signal
 import subprocess
 import sys
 import time
 import urllib.error
 import urllib.request
 from collections.abc import Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 
 STEADY_SECONDS = 5  # as in the check "runs"
@@ -77,11 +78,14 @@ class Health:
 
     def wait(self, unit: Unit) -> str:
         """Waits until the unit passes, and returns "". Returns the fault if the program or the patience ends first."""
-        deadline = time.monotonic() + max(self.patience, STEADY_SECONDS)
+        seconds = max(self.patience, STEADY_SECONDS)
+        deadline = time.monotonic() + seconds
         while unit.is_running():
             fault = self.find_fault(unit)
-            if not fault or time.monotonic() > deadline:
-                return fault
+            if not fault:
+                return ""
+            if time.monotonic() > deadline:
+                return f"{fault}, after a patience of {seconds}s"
             time.sleep(POLL_SECONDS)
         return "the program has ended, or could not start"
 
@@ -119,18 +123,21 @@ class Application:
 
     def try_version(self) -> None:
         """Leaves a working spare running for the restart. While the application is broken, any version may be deployed."""
-        if self.list_flags() or self.health.find_fault(self.main):
-            print("the new version is not tried on the spare port, because the running version does not pass its check")
+        # The release may bring a new health path, so a 404 of the running version is no fault.
+        fault = replace(self.health, statuses=list(range(200, 500))).find_fault(self.main)
+        if fault or self.list_flags():
+            print(f"@note=the new version was not tried on the spare port, because {self.main.name} was not working: {fault or 'the spare had the requests'}")
             return
         since = time.time()
+        steady = time.monotonic() + STEADY_SECONDS
         fault = self.start_spare("next")
         if not fault:
-            time.sleep(min(STEADY_SECONDS, max(0, since + STEADY_SECONDS - time.time())))
+            time.sleep(max(0, steady - time.monotonic()))
             fault = self.health.wait(self.spare)
         if fault:
             print(read_log(self.spare, since), end="")
             self.spare.stop()
-            sys.exit(fault)
+            sys.exit(f"with PORT={self.spare.port}, {fault}")
 
     def hand_over(self) -> None:
         job = self.main.read_job()
@@ -179,18 +186,16 @@ class Application:
     def watch(self) -> None:
         """Handles a killed deployment, a main unit that is stopped between two crashes, and one that answers late."""
         idle_seconds = 0
-        while idle_seconds < IDLE_SECONDS:
+        while True:  # stopping the spare also ends this process
             time.sleep(1)
             with self.lock():
                 if self.main.read_job():
                     continue
-                if self.main.show("ActiveState") in ("inactive", "failed"):
-                    break
-                if not self.list_flags():
-                    idle_seconds += 1
-                elif not self.health.find_fault(self.main):
+                idle_seconds = 0 if self.list_flags() else idle_seconds + 1
+                if idle_seconds > IDLE_SECONDS or self.main.show("ActiveState") in ("inactive", "failed"):
+                    self.spare.stop()
+                elif self.list_flags() and not self.health.find_fault(self.main):
                     self.retire_spare()
-        self.spare.stop()
 
 
 def run(*words: str) -> subprocess.CompletedProcess[str]:
@@ -239,6 +244,7 @@ def main() -> None:
     verbs = {"try": Application.try_version, "hand-over": Application.hand_over, "hand-back": Application.hand_back, "watch": Application.watch}
     if len(sys.argv) != 3 or sys.argv[1] not in verbs:
         sys.exit(__doc__)
+    signal.signal(signal.SIGINT, signal.SIG_DFL)  # no traceback after Ctrl-C
     application = Application(sys.argv[2])
     with contextlib.nullcontext() if sys.argv[1] == "watch" else application.lock():  # watch takes the lock for each round
         verbs[sys.argv[1]](application)

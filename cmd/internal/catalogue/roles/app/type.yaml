@@ -151,7 +151,8 @@ vars:
     description: |
       how long the program may take to answer after a change, before the whole run is undone; by default 30s
 
-      The longest patience of the failing checks counts, so a value below that of a site in front has no effect.
+      The longest patience of the failing checks counts, so a value below that of a site in front has no effect on the undo.
+      With spare_port, a version that needs longer fails its trial.
   restart_on:
     type: list
     default: []
@@ -381,6 +382,7 @@ resources:
           shared: ${var.shared}
           shared_files: '${len(var.shared_files) > 0 ? var.shared_files : nil}'
           trial: '${var.spare_port == nil ? nil : ["/usr/local/lib/settle-app-spare", "try", var.name]}'
+          trial_needs: '${var.spare_port == nil ? nil : concat(var.restart_on, var.writable)}'
           require: file#app-data
           before: file#app-unit
           notify: service#program

@@ -85,9 +85,12 @@ def migrate(version: Version) -> None:
 
 def run_trial(version: Version) -> None:
     trial = read_property("trial").splitlines()
-    # For a changed user, systemd would take the data away from the running version.
-    if not trial or IS_UNDOING or not is_of_user(DATA):
+    if not trial or IS_UNDOING or not (BASE / "version").exists():
         return
+    if not is_of_user(DATA):  # systemd would take the data away from the running version
+        print("\n@note=the new version was not tried on the spare port, because user has changed")
+        return
+    print()  # the trial may print @note, which has to begin a line
     tried = subprocess.run(trial, stdin=subprocess.DEVNULL, stderr=subprocess.PIPE, encoding="utf-8", errors="replace")
     if tried.returncode != 0:
         print("\n@hold=")

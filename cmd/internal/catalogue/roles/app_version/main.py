@@ -255,4 +255,7 @@ if __name__ == "__main__":
     # With a buffer of one line, the output keeps its order with that of a build.
     sys.stdout = open(1, "w", buffering=1, encoding="utf-8", closefd=False)
     verbs = {"get": print_state, "set": deploy, "remove": remove}
-    verbs[sys.argv[1]]()
+    try:
+        verbs[sys.argv[1]]()
+    except KeyboardInterrupt:
+        sys.exit(130)

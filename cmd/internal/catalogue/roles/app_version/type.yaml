@@ -43,6 +43,7 @@ vars:
     type: list
     compare: false
     description: a program and its arguments that test the version behind the link next, before the switch. A failure is held. An undo skips the trial
+  trial_needs: {type: list, compare: false, description: "the resources and paths to apply before the trial, unless they depend on the version"}
 check:
   - {that: 'var.name matches "^[a-z][a-z0-9_-]*$"', message: the name has to be that of an application}
   - that: 'count([var.url ?? nil, var.file ?? nil, var.download ?? nil], # != nil) == 1'
@@ -57,7 +58,7 @@ check:
     message: git would show and store a token in url, so move what stands before @ to username and password
   - that: not (var.accept_host_key and len(var.host_key ?? []) > 0)
     message: host_key accepts no other key, so remove accept_host_key
-after: ['${var.url ?? var.download ?? ""}']
+after: ['${var.url ?? var.download ?? ""}', '${var.trial_needs ?? []}']
 needs: {users: "${var.user}", paths: '${var.key_file ?? ""}', programs: '${var.url == nil ? ["python3"] : ["git", "python3"]}'}
 program: main.py
 run_as: root

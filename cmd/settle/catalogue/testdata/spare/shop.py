@@ -19,7 +19,10 @@ def has_fault(fault: str) -> bool:
 def application(request: dict[str, Any], respond: Callable[[str, list[tuple[str, str]]], object]) -> list[bytes]:
     request["wsgi.input"].read(int(request.get("CONTENT_LENGTH") or 0))
     time.sleep(0.1)  # so that a request is open at any moment
-    respond("500 Broken" if has_fault("broken") else "200 OK", [])
+    if request["PATH_INFO"] == "/up" and VERSION == "v2":
+        respond("404 Not Found", [])
+    else:
+        respond("500 Broken" if has_fault("broken") else "200 OK", [])
     return [VERSION.encode()]
 
 
