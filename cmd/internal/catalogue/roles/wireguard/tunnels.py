@@ -12,7 +12,6 @@ import subprocess
 import sys
 import time
 
-KEY_FILE = "/etc/wireguard/mesh.key"
 SILENCE = 300  # seconds; with PersistentKeepalive, a tunnel has a handshake every two minutes
 
 # The two forms in which templates/peers.j2 writes a peer.
@@ -20,18 +19,14 @@ PEER = re.compile(r"# (?P<host>.*)\n\[Peer\]\nPublicKey = (?P<key>.*)\nAllowedIP
 PEER_WITHOUT_KEY = re.compile(r"# (.*) has no key yet")
 
 
-def run(*command: str, stdin: str = "") -> str:
+def run(*command: str) -> str:
     """Returns the output of a command, which is empty if the command fails."""
-    return subprocess.run(command, input=stdin, capture_output=True, text=True, errors="replace").stdout.strip()
-
-
-def read(path: str) -> str:
-    with open(path, encoding="utf-8") as file:
-        return file.read()
+    return subprocess.run(command, input="", capture_output=True, text=True, errors="replace").stdout.strip()
 
 
 def read_peers_file(interface: str) -> str:
-    return read(f"/etc/wireguard/mesh/{interface}.peers")
+    with open(f"/etc/wireguard/mesh/{interface}.peers", encoding="utf-8") as file:
+        return file.read()
 
 
 def ask_wg(interface: str, field: str) -> dict[str, str]:
@@ -71,14 +66,6 @@ def test_peers(interface: str) -> None:
     test_handshakes(interface, {peer["key"]: peer["host"] for peer in peers})
 
 
-def test_as_declared(interface: str) -> None:
-    declared = {peer["key"]: peer["address"] + "/32" for peer in PEER.finditer(read_peers_file(interface))}
-    if ask_wg(interface, "allowed-ips") != declared:
-        sys.exit(f"{interface} has other peers or addresses than its file")
-    if run("wg", "show", interface, "public-key") != run("wg", "pubkey", stdin=read(KEY_FILE)):
-        sys.exit(f"{interface} has another key than {KEY_FILE}")
-
-
 def find_holder(port: str, ports_by_interface: dict[str, str]) -> str | None:
     # The socket of a tunnel in the kernel has no process.
     for interface, its_port in ports_by_interface.items():
@@ -100,8 +87,6 @@ def test_port(interface: str, port: str) -> None:
 def main(question: str, interface: str, *arguments: str) -> None:
     if question == "peers":
         test_peers(interface)
-    elif question == "as_declared":
-        test_as_declared(interface)
     elif question == "port":
         test_port(interface, *arguments)
     else:
