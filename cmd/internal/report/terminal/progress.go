@@ -36,7 +36,7 @@ type Progress struct {
 	failed  int
 	total   int
 
-	checksSince time.Time // when checks last ceased to be empty
+	checksSince time.Time // start of the current period in which at least one health check runs
 }
 
 // runningResource is a resource that was started and has not finished.
