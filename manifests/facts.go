@@ -9,12 +9,6 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// AssumedFact is an unread fact for which a load has used the usual value.
-type AssumedFact struct {
-	model.Fact
-	Text string // the usual value
-}
-
 // takeOutFacts removes the declared facts from the resource list, and stores the needed but unread ones in l.facts. A
 // resource that depended on a fact inherits the fact's dependencies. A fact with `generate` remains a resource while it is
 // used.
@@ -42,8 +36,8 @@ func (l *loaded) takeOutFacts() {
 		if needed[n] {
 			l.facts = append(l.facts, l.describeFact(all, r))
 		}
-		if text, isAssumed := l.env.ListAssumedFacts()[r.ID()]; isAssumed {
-			l.assumed = append(l.assumed, AssumedFact{Fact: l.describeFact(all, r), Text: text})
+		if _, isAssumed := l.src.AssumedFacts[r.ID()]; isAssumed {
+			l.assumed = append(l.assumed, l.describeFact(all, r))
 		}
 		if at := index[n]; at >= 0 {
 			m.Order, m.Resources[at].Upstream = append(m.Order, at), slices.Clone(r.Upstream)

@@ -56,9 +56,9 @@ type Source struct {
 	DecodeFact func(*model.Body) model.Spec
 	// Readings are the answers for the Result.Facts of earlier loads, by id.
 	Readings map[string]model.Reading
-	// AssumesFacts uses the usual value of an unread fact, if its type states one. The manifest is then valid only if the caller
-	// confirms Result.Assumed. Otherwise the caller loads again without AssumesFacts.
-	AssumesFacts bool
+	// AssumedFacts, if not nil, lets Read use the usual value that a type states for an unread fact. Read stores each such value
+	// in the map, by id, and lists the fact in Result.Facts. If a fact has another value, the caller must load again with nil.
+	AssumedFacts map[string]string
 	// Shared names the facts for Result.Shared. With NeedsShared, Result.Facts has the facts that their declarations wait for.
 	Shared      []string
 	NeedsShared bool
@@ -140,8 +140,6 @@ type Result struct {
 	// Facts are the declared facts that the manifest needs and has no value for. The resources that use them have
 	// a model.Waiting as their Spec. The loader reads no fact: its caller does, and loads again with Source.Readings.
 	Facts []model.Fact
-	// Assumed are the facts whose usual value was used; see Source.AssumesFacts.
-	Assumed []AssumedFact
 
 	Places []entry.Place // where its resources act, also those that are off; see Source.ListsPlaces
 
@@ -151,11 +149,7 @@ type Result struct {
 
 // Read reads a manifest of resources of the given types.
 func Read(src Source, types []model.Type) Result {
-	l := load(src, types, false)
-	if l.sink.Count() > 0 && l.env != nil && len(l.env.ListAssumedFacts()) > 0 { // a wrong assumption may be the cause
-		src.AssumesFacts = false
-		l = load(src, types, false)
-	}
+	l := loadWithAssumptions(src, types)
 	r := Result{Name: cmp.Or(l.manifest.Name, l.sources.name), Incomplete: l.env != nil && l.env.IsLocked()}
 	if r.Types = slices.Concat(types, l.folders); l.env != nil {
 		r.SecretNames, r.Matched, r.Encrypted = l.env.SecretNames(), l.env.MatchedFiles(), l.env.ListEncrypted()
@@ -167,9 +161,8 @@ func Read(src Source, types []model.Type) Result {
 		r.OffFiles, r.AskedNames = l.env.ListOffFiles(len(l.facts) == 0), l.env.ListAskedNames()
 	}
 	if r.Problems, r.Warnings = l.finish(); len(r.Problems) == 0 {
-		r.Manifest, r.Facts = l.manifest, l.facts
+		r.Manifest, r.Facts = l.manifest, append(l.facts, l.assumed...)
 		r.Places = l.entries.Places
-		r.Assumed = l.assumed
 		r.Incomplete = r.Incomplete || len(l.facts) > 0
 	} else if name := folders.NameOf(src.Identity); name != "" && r.Name == "" {
 		r.Problems, r.Warnings = refuseDefinition(src.Path, name), nil
@@ -245,9 +238,9 @@ type loaded struct {
 	manifest *model.Manifest // valid when the sink holds no problem
 	sink     *entry.Sink
 	facts    []model.Fact // as in Result
+	assumed  []model.Fact // the facts in Source.AssumedFacts
 
 	displaced model.Problems        // as in Result
-	assumed   []AssumedFact         // the same
 	shared    map[string]SharedFact // the same
 
 	types     schema.Types  // with the folders that were read
@@ -278,7 +271,7 @@ func newEnv(src Source, s sources, sink *entry.Sink) *eval.Env {
 		Environ: src.Environ, Vars: src.Vars, VarFiles: src.VarFiles,
 		Facts: src.Facts, FactFiles: src.FactFiles, Host: src.Host, Elsewhere: src.Elsewhere, ReadFile: src.readFile(), List: src.List, Peek: src.Peek,
 		Decrypt: src.Decrypt, MaySkip: src.MaySkip, Foreign: src.Foreign, AnsibleFact: src.AnsibleFact, Readings: src.Readings, Inventory: src.Inventory,
-		ListsEncrypted: src.ListsEncrypted, LacksValues: src.LacksValues, AssumesFacts: src.AssumesFacts,
+		ListsEncrypted: src.ListsEncrypted, LacksValues: src.LacksValues,
 	}
 	if src.AnsibleManaged != nil {
 		in.Managed = sync.OnceValue(func() outside.Managed { return src.AnsibleManaged(src.Path) })

@@ -104,7 +104,7 @@ func (l *loaded) decodeAll(sections []decode.Section, opts decode.Options, round
 	if len(c.Used) == 0 && len(filled) < 2 { // nothing to merge: each resource is decoded as it is read
 		return decode.Decode(sections, l.env, opts, l.sink)
 	}
-	return lower.Lower(sections, l.env, lower.Options{Options: opts, Folders: c.Used, Guards: l.src.Folders.Guards}, l.sink)
+	return lower.Lower(sections, l.env, lower.Options{Options: opts, Folders: c.Used, Guards: l.src.Folders.Guards, Assume: l.assume}, l.sink)
 }
 
 // refuseDefinition returns the error for a type definition that was passed as a manifest.

@@ -26,9 +26,6 @@ type ownFacts struct {
 	values   ownfacts.Values
 	inTypes  bool     // some type declares facts or outputs
 	wanted   []string // ids of the unread facts that are used outside of resources
-
-	mayAssume bool              // see assumeFact
-	assumed   map[string]string // usual values that stand in for unread facts, by id
 }
 
 type ownFact struct {
@@ -104,7 +101,6 @@ func (e *Env) DecideOrWait(f Frame, n *yaml.Node) (off string, unread []string, 
 var factName = model.Pattern(schema.FactName)
 
 func (e *Env) declareFacts(files []Source, in outside.Inputs) {
-	e.own.mayAssume = in.AssumesFacts
 	e.own.values = ownfacts.Values{Readings: in.Readings, Given: &e.facts.Own, Sink: e.sink}
 	for _, isOff := range []bool{false, true} { // declarations in enabled files take precedence
 		for _, s := range files {
@@ -185,7 +181,6 @@ func (e *Env) evaluateFact(fact *ownFact, found *Found) (any, bool) {
 	if !fact.asked {
 		fact.asked = true // set first, because the default may refer back to this fact
 		fact.value = e.readFact(fact, &e.own.values)
-		e.assumeFact(fact)
 		if ownfacts.IsSecret(fact.node) {
 			e.hide(ownfacts.SelectSecret(fact.node, fact.value))
 		}

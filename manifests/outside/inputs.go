@@ -32,8 +32,6 @@ type Inputs struct {
 
 	Readings map[string]model.Reading // of the facts that the manifest declares, by id
 
-	AssumesFacts bool // see manifests.Source
-
 	Inventory func() *Inventory // may be nil, and may return nil for a machine on its own
 	Managed   func() Managed    // may be nil
 }

@@ -2,32 +2,37 @@ package project
 
 import (
 	"context"
+	"slices"
+	"strings"
 
-	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/model"
 )
 
-// HasAssumedFacts reports whether the manifest rests on usual values of facts, which ConfirmFacts has yet to compare.
+// HasAssumedFacts reports whether the latest load used the usual value of a fact, and that value is not confirmed yet.
 func (l *Loaded) HasAssumedFacts() bool { return len(l.assumed) > 0 }
 
-// ConfirmFacts reads the facts for which the load has used a usual value. If a fact has another value, or if mayRead is
-// false, ConfirmFacts loads the manifest again without assumptions.
-func (l *Loaded) ConfirmFacts(ctx context.Context, mayRead bool) {
-	if l.Refused != nil {
-		return
+// ConfirmFacts reports whether the manifest needs no reload, because all of its unread facts were assumed and have now been
+// read with the assumed value. planned is the plan of the resources that the facts require. These must all be stable, since
+// only a reload discards the planned state that types cache.
+func (l *Loaded) ConfirmFacts(planned []model.Result) bool {
+	isUnstable := func(r model.Result) bool { return r.Status != model.Stable }
+	if !l.HasAssumedFacts() || len(l.Facts.Unread) != len(l.assumed) || slices.ContainsFunc(planned, isUnstable) {
+		return false
 	}
-	for _, fact := range l.assumed {
-		if !mayRead || l.hasFurtherDependencies(fact) || !l.Facts.Confirm(ctx, fact.Fact, fact.Text) {
-			l.Decode(ctx)
-			return
+	for id, assumed := range l.assumed {
+		reading, isRead := l.Facts.Readings[id]
+		if !isRead || reading.Err != nil || strings.TrimSuffix(reading.Text, "\n") != assumed {
+			return false
 		}
 	}
-	l.assumed = nil
+	l.assumed, l.Facts.Unread = nil, nil
 	l.Source.Readings = l.Facts.Readings
+	return true
 }
 
-// hasFurtherDependencies reports whether a fact depends on more than one resource, directly or not. A type vouches that the
-// resource which its fact requires does not change the usual value. A dependency that the user adds might change it.
-func (l *Loaded) hasFurtherDependencies(fact manifests.AssumedFact) bool {
-	return len(fact.After) > 0 && len(model.Selection{Only: fact.After}.Select(l.Whole).Resources) > 1
+// DropAssumedFacts reloads the manifest without assumptions, if some are not confirmed.
+func (l *Loaded) DropAssumedFacts(ctx context.Context) {
+	if l.Refused == nil && l.HasAssumedFacts() {
+		l.Decode(ctx)
+	}
 }

@@ -58,7 +58,7 @@ type Loaded struct {
 	checkout   *checkout.Dir // see ReadCheckout
 	formerName string        // set by FromName
 
-	assumed []manifests.AssumedFact // see ConfirmFacts
+	assumed map[string]string // manifests.Source.AssumedFacts of the latest load
 }
 
 // LoadOptions say how to load a manifest.
@@ -73,7 +73,7 @@ type LoadOptions struct {
 	Readings map[string]model.Reading // of declared facts, from an earlier load
 	Values                            // for its expressions
 
-	AssumesFacts bool // as in manifests.Source, for the first load; the caller must call ConfirmFacts
+	AssumesFacts bool // the first load may use usual values of facts; the caller must call ConfirmFacts or DropAssumedFacts
 
 	Gathers []string // the facts that settle gather asks for
 
@@ -132,7 +132,9 @@ func load(ctx context.Context, path string, o LoadOptions) *Loaded {
 	}
 	src.Inputs, src.RefusesDecisions = o.Inputs, o.Mode == mode.Validate
 	src.ListsPlaces = o.Guest != nil
-	src.AssumesFacts = o.AssumesFacts
+	if o.AssumesFacts {
+		src.AssumedFacts = map[string]string{}
+	}
 	l := &Loaded{Report: NewReport(o.Version, o.Mode, path), Source: src, Files: files, InputFiles: &inputfiles.Memory{}, Guest: o.Guest, Guards: &declaredfacts.Guards{}}
 	o.World.Run, o.World.Inputs = l.Report.Run, l.InputFiles
 	o.World.Redact = func() func([]byte, bool) []byte { return l.Redactor.Stream() } // the secrets are known once the manifest is
@@ -161,8 +163,8 @@ func (l *Loaded) Decode(ctx context.Context) {
 	}
 	l.Types = read.Types
 	l.IsIncomplete = read.Incomplete
-	l.assumed = read.Assumed
-	l.Source.AssumesFacts = false
+	l.assumed = l.Source.AssumedFacts
+	l.Source.AssumedFacts = nil
 	if l.Source.ListsPlaces {
 		l.Places = read.Places
 		l.Source.ListsPlaces = false

@@ -1,6 +1,7 @@
 package run_test
 
 import (
+	"maps"
 	"os"
 	"path/filepath"
 	"strings"
@@ -15,13 +16,13 @@ import (
 
 // clusterType is a role whose fact prints the file "version", and names a managed file.
 const clusterType = `
-vars: {dir: {required: true}, has_usual: true}
+vars: {dir: {required: true}, has_usual: true, marker: version}
 facts:
   cluster: {command: [cat, "${var.dir}/version"], require: exec#install}
 x-settle-usual-facts:
   cluster: '${var.has_usual ? "15" : nil}'
 resources:
-  - exec: [install: {command: "true", creates: "${var.dir}/version"}]
+  - exec: [install: {command: "true", creates: "${var.dir}/${var.marker}"}]
   - file: [config: {path: "${var.dir}/config-${host.cluster}", content: role}]
 `
 
@@ -29,6 +30,7 @@ resources:
 type assumption struct {
 	name, version        string // version is the fact's value; "" if the fact's requirement has not run
 	properties, resource string // more for the instance, and for the manifest
+	given                string // the value of --fact
 	request              run.Request
 	isSecond             bool // another manifest is applied first
 
@@ -57,6 +59,9 @@ func (c assumption) prepare(t *testing.T, dir string) (l *project.Loaded, isLoad
 	c.request.StateDir = filepath.Join(dir, "state")
 	opts := c.request.LoadOptions(project.Values{})
 	opts.SupplyHosts = func(manifests.Source, *manifests.Inputs) *exit.Refusal { return nil }
+	if c.given != "" {
+		opts.Facts = []manifests.Given{{Key: "db#main/cluster", Text: c.given}}
+	}
 	var all []*project.Loaded
 	if c.isSecond {
 		all = append(all, project.Load(t.Context(), filepath.Join(dir, "first.yaml"), opts))
@@ -75,6 +80,9 @@ func TestAUsualFactSavesTheSecondLoad(t *testing.T) {
 		{name: "the usual value", version: "15", want: "config-15", isLoadedOnce: true},
 		{name: "another value", version: "16", want: "config-16"},
 		{name: "the fact cannot be read yet"},
+		{name: "the fact has the usual value, but its requirement is due", version: "15", properties: "marker: missing"},
+		{name: "a disabled instance", version: "15", properties: "when: 'false'", isLoadedOnce: true},
+		{name: "--fact", version: "15", given: "16", want: "config-16", isLoadedOnce: true},
 		{name: "no usual value", version: "15", properties: "has_usual: false", want: "config-15"},
 		{name: "--strict", version: "15", request: run.Request{Strict: true}, want: "config-15"},
 		{name: "--no-guards", version: "15", request: run.Request{SkipGuards: true}, isLoadedOnce: true},
@@ -82,6 +90,10 @@ func TestAUsualFactSavesTheSecondLoad(t *testing.T) {
 		{
 			name: "a dependency of the user may change the fact", version: "15",
 			properties: "require: exec#upgrade", resource: "  - exec: [upgrade: {command: 'true', creates: upgraded}]",
+		},
+		{
+			name: "a dependency of the user that needs no change", version: "15", want: "config-15", isLoadedOnce: true,
+			properties: "require: exec#upgrade", resource: "  - exec: [upgrade: {command: 'true', creates: version}]",
 		},
 		{
 			name: "the usual value would conflict with another resource", version: "16", want: "config-16",
@@ -103,12 +115,17 @@ func TestAUsualFactSavesTheSecondLoad(t *testing.T) {
 	}
 }
 
-// A saved plan contains the hash, and its apply assumes nothing.
-func TestAConfirmedFactGivesTheSameHashAsASecondLoad(t *testing.T) {
-	dir := t.TempDir()
-	assumed, _ := assumption{version: "15"}.prepare(t, dir)
-	reloaded, _ := assumption{version: "15", request: run.Request{Strict: true}}.prepare(t, dir)
-	if assumed.Whole.Hash != reloaded.Whole.Hash {
-		t.Errorf("got the hash %s, want %s", assumed.Whole.Hash, reloaded.Whole.Hash)
+// The apply of a saved plan assumes nothing, and compares the hash and the facts that were read.
+func TestAnAssumptionChangesNothingInASavedPlan(t *testing.T) {
+	for _, properties := range []string{"", "when: 'false'", "marker: missing"} {
+		dir := t.TempDir()
+		assumed, _ := assumption{version: "15", properties: properties}.prepare(t, dir)
+		plain, _ := assumption{version: "15", properties: properties, request: run.Request{Strict: true}}.prepare(t, dir)
+		if assumed.Whole.Hash != plain.Whole.Hash {
+			t.Errorf("{%s}: got the hash %s, want %s", properties, assumed.Whole.Hash, plain.Whole.Hash)
+		}
+		if !maps.Equal(assumed.Facts.Readings, plain.Facts.Readings) {
+			t.Errorf("{%s}: got the facts %v, want %v", properties, assumed.Facts.Readings, plain.Facts.Readings)
+		}
 	}
 }

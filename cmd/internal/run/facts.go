@@ -17,13 +17,13 @@ import (
 // and reads the fact only if none of them needs a change. It does nothing if the state shows that the run may have to wait
 // or will be refused.
 func (j *Request) readFactsEarly(ctx context.Context, l *project.Loaded) {
-	if l.Refused != nil || len(l.Facts.Unread) == 0 && !l.HasAssumedFacts() {
+	if l.Refused != nil || len(l.Facts.Unread) == 0 {
 		return
 	}
 	memory, ok := j.peekState(l)
-	l.ConfirmFacts(ctx, ok)
 	preview := func(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {
 		t.Ask.Recall = l.Guards.Recall
+		t.Ask.IsAside = l.HasAssumedFacts() // no reload may follow, so types must not reuse what they read before the lock
 		return engine.Preview(ctx, t)
 	}
 	for goesOn := ok; goesOn && l.Refused == nil; {
@@ -36,6 +36,9 @@ func (j *Request) readFactsEarly(ctx context.Context, l *project.Loaded) {
 			planned = walk.Predict(ctx, plan, engine.Options{Act: preview, Jobs: l.Whole.Parallel, SkipGuards: j.SkipGuards})
 		}
 		goesOn = l.Facts.ReadReady(ctx, readable, planned)
+		if l.ConfirmFacts(planned) {
+			return
+		}
 		if goesOn || len(required) > 0 { // reload even without a new fact: types cache planned state
 			l.Decode(ctx)
 		}

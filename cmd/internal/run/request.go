@@ -108,9 +108,8 @@ func (j *Request) Prepare(ctx context.Context, all []*project.Loaded) {
 		l.Facts.SkipCommands = j.SkipGuards
 		if i == 0 || j.Mode == mode.Plan { // an earlier manifest may change the facts of a later one
 			j.readFactsEarly(ctx, l)
-		} else {
-			l.ConfirmFacts(ctx, false)
 		}
+		l.DropAssumedFacts(ctx)
 	}
 	j.Selection.Only = SelectResources(all, j.Selection).Only // a saved plan names resources with their types
 	for _, l := range all {

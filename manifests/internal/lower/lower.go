@@ -120,6 +120,7 @@ func (l *lowering) open(in *instance) {
 		return
 	}
 	since := l.sink.Mark()
+	l.offerUsualFacts(in)
 	l.check(in)
 	in.local = map[model.Ref]string{*in.Frame.Ref: in.id}
 	section := decode.Section{Section: f.Section, Dir: f.Dir, Scope: in.scope, Off: in.Off, Settings: in.Settings, Waits: in.ListWaits()}

@@ -19,6 +19,8 @@ type Options struct {
 	Folders []*folders.Folder // each type after the types it uses
 	// Guards decodes an instance's `onlyif` and `unless`. It may be nil.
 	Guards func(*model.Body) func(context.Context, model.Ask) (model.Decision, error)
+
+	Assume func(id, text string) // receives the usual value of a fact
 }
 
 // use is one declaration of an instance of a role or script type.

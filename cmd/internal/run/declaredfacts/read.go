@@ -100,20 +100,6 @@ func (f *Facts) Read(ctx context.Context, ids []string, done map[string]model.Re
 	return hasRead
 }
 
-// Confirm reads a fact for which a load has assumed a value. If the fact has that value, Confirm stores the reading and
-// returns true. Any other reading is discarded, because the fact's required resources may still have to run.
-func (f *Facts) Confirm(ctx context.Context, fact model.Fact, assumed string) bool {
-	if !f.isReadable(fact) {
-		return false
-	}
-	reading := fact.Spec.Read(ctx)
-	if reading.Err != nil || strings.TrimSuffix(reading.Text, "\n") != assumed {
-		return false
-	}
-	f.note(fact, reading)
-	return true
-}
-
 // FindStale returns the name of a fact whose value may be stale if the resources are applied a second time, or "". That
 // is the case if the fact requires a resource, which may run again, or if rereading it gives a different value.
 func (f *Facts) FindStale(ctx context.Context) string {
