@@ -7,6 +7,7 @@ import (
 
 // usualFacts is an internal key of a type.yaml, which maps the name of a fact to its usual value. The fact must be plain text
 // from a command. The value must be nil if the instance does not need the fact.
+// No other fact and no output may use such a fact, because they would keep the usual value if the real value differs.
 const usualFacts = "x-settle-usual-facts"
 
 // offerUsualFacts passes the usual values of an instance's facts to Options.Assume. It skips an instance that may be disabled,
