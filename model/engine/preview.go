@@ -252,8 +252,8 @@ func isInSync(t *Task, d *model.Decision) bool {
 }
 
 // mayGetNewSource reports whether an earlier resource, such as a build or a checkout, may rewrite a file that the resource
-// copies. That would be a deployment. A role's sources are usually its own scripts, so they count only if the manifest
-// passes them, or if the plan changes them.
+// copies. That would be a deployment. A role's sources are usually its own scripts, so they count only if they
+// are a program's property with `type: file`, or if the plan changes them.
 func mayGetNewSource(t *Task) bool {
 	about := t.Resource.Spec.About()
 	return slices.ContainsFunc(about.Sources, func(source string) bool {
