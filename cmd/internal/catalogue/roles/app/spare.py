@@ -126,7 +126,7 @@ class Application:
         # The release may bring a new health path, so a 404 of the running version is no fault.
         fault = replace(self.health, statuses=list(range(200, 500))).find_fault(self.main)
         if fault or self.list_flags():
-            print(f"@note=the new version was not tried on the spare port, because {self.main.name} was not working: {fault or 'the spare had the requests'}")
+            print(f"@note=the new version was not tried on the spare port, because {fault or 'the spare has the requests'}")
             return
         since = time.time()
         steady = time.monotonic() + STEADY_SECONDS
