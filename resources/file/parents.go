@@ -45,7 +45,7 @@ func (f *file) addParents(s *summary, c *comparison, isPlan bool) {
 // listNewParents returns the parent directories that the change of c creates, outermost first. It omits directories
 // that an earlier resource of the plan creates. The error says why the change would fail.
 func (f *file) listNewParents(c *comparison, isPlan bool) (dirs []string, failure error) {
-	if !f.parents || c.path != f.path || c.action() != model.ActionCreate {
+	if !f.mayCreateParents(c) {
 		return nil, nil
 	}
 	for dir := filepath.Dir(c.path); dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
@@ -74,6 +74,11 @@ func (f *file) listNewParents(c *comparison, isPlan bool) (dirs []string, failur
 		dirs = slices.Insert(dirs, 0, dir)
 	}
 	return dirs, nil
+}
+
+// mayCreateParents reports whether c creates the declared path itself, not an entry of its tree, with `parents`.
+func (f *file) mayCreateParents(c *comparison) bool {
+	return f.parents && c.path == f.path && c.action() == model.ActionCreate
 }
 
 // isPlannedByOther reports whether the plan has named dir as a new parent of another file. Ask.Ahead cannot answer that,
