@@ -91,8 +91,9 @@ class Health:
 
 
 class Application:
-    def __init__(self, name: str) -> None:
-        settings = json.loads(Path(f"/etc/settle-app/{name}.spare.json").read_text(encoding="utf-8"))
+    def __init__(self, name: str, is_for_main: bool) -> None:
+        """settle writes the settings for the main unit only after a trial has passed, so they always suit the running version."""
+        settings = json.loads(Path(f"/etc/settle-app/{name}.{'main' if is_for_main else 'spare'}.json").read_text(encoding="utf-8"))
         self.main = Unit(f"app-{name}", settings["port"])
         self.spare = Unit(f"app-{name}.spare", settings["spare_port"])
         self.health = Health(settings["health"], settings["statuses"], settings["patience"])
@@ -245,7 +246,7 @@ def main() -> None:
     if len(sys.argv) != 3 or sys.argv[1] not in verbs:
         sys.exit(__doc__)
     signal.signal(signal.SIGINT, signal.SIG_DFL)  # no traceback after Ctrl-C
-    application = Application(sys.argv[2])
+    application = Application(sys.argv[2], is_for_main=sys.argv[1] in ("hand-over", "hand-back"))
     with contextlib.nullcontext() if sys.argv[1] == "watch" else application.lock():  # watch takes the lock for each round
         verbs[sys.argv[1]](application)
 

@@ -387,6 +387,15 @@ resources:
           before: file#app-unit
           notify: service#program
   - file:
+      # A rejected release must not change the health path by which a restart tests the running version.
+      - main-settings:
+          when: var.spare_port != nil
+          path: /etc/settle-app/${var.name}.main.json
+          jinja: spare.j2
+          with: {statuses: *statuses}
+          mode: "0600"
+          require: app_version#${var.name}
+          before: file#app-unit
       - app-unit:
           when: var.command != nil
           path: /etc/systemd/system/app-${var.name}.service
