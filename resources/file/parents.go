@@ -76,7 +76,7 @@ func (f *file) listNewParents(c *comparison, isPlan bool) (dirs []string, failur
 	return dirs, nil
 }
 
-// mayCreateParents reports whether c creates the declared path itself, not an entry of its tree, with `parents`.
+// mayCreateParents reports whether `parents` is set and c creates the declared path itself, not an entry of its tree.
 func (f *file) mayCreateParents(c *comparison) bool {
 	return f.parents && c.path == f.path && c.action() == model.ActionCreate
 }

@@ -124,7 +124,7 @@ await 'test -z "$(systemctl list-jobs --no-legend app-shop.service)"'`, 0)
 	s.expectOnlyMain(t, "v3")
 }
 
-// undoRelease returns to the state after the rejected release, whose health path v2 lacks.
+// undoRelease also restores the settings of the rejected release. Their health path is /up, for which v2 has no route.
 func (s spareHost) undoRelease(t *testing.T) {
 	t.Helper()
 	s.underTraffic(t, func() { s.expect(t, "settle undo --yes", 0, "restarted") }, "v2", "v3")

@@ -25,6 +25,7 @@ import urllib.request
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from pathlib import Path
+from typing import Any
 
 STEADY_SECONDS = 5  # as in the check "runs"
 REQUEST_SECONDS = 10  # as in the check "answers"
@@ -91,15 +92,22 @@ class Health:
 
 
 class Application:
-    def __init__(self, name: str, is_for_main: bool) -> None:
-        """settle writes the settings for the main unit only after a trial has passed, so they always suit the running version."""
-        settings = json.loads(Path(f"/etc/settle-app/{name}.{'main' if is_for_main else 'spare'}.json").read_text(encoding="utf-8"))
+    def __init__(self, name: str) -> None:
+        self.name = name
+        settings = read_settings(f"{name}.spare.json")
         self.main = Unit(f"app-{name}", settings["port"])
         self.spare = Unit(f"app-{name}.spare", settings["spare_port"])
-        self.health = Health(settings["health"], settings["statuses"], settings["patience"])
+        self.new_health = parse_health(settings)
         self.drain_timeout: float = settings["drain_timeout"]
         self.base = Path("/opt/settle-app", name)
         self.runtime = Path("/run", self.spare.name)
+
+    def read_health(self) -> Health:
+        """Returns the check for the deployed version. main.json follows app_version, so a rejected release does not change it."""
+        try:
+            return parse_health(read_settings(f"{self.name}.main.json"))
+        except FileNotFoundError:  # spare_port was removed while the spare had the requests
+            return self.new_health
 
     @contextlib.contextmanager
     def lock(self) -> Iterator[None]:
@@ -111,30 +119,30 @@ class Application:
         """Returns the flag, if it exists. After a change of a port, its name has the previous ports."""
         return list(self.runtime.glob("serving-*"))
 
-    def start_spare(self, link: str) -> str:
+    def start_spare(self, link: str, health: Health) -> str:
         """Runs the version that a link points to as the spare, and returns its fault, or ""."""
         version = (self.base / link).readlink()
         spare_link = self.base / "spare"
-        if spare_link.resolve() == version.resolve() and not self.health.find_fault(self.spare):
+        if spare_link.resolve() == version.resolve() and not health.find_fault(self.spare):
             return ""  # it still runs after its trial
         spare_link.unlink(missing_ok=True)
         spare_link.symlink_to(version)
         run("systemctl", "restart", self.spare.name + ".service")
-        return self.health.wait(self.spare)
+        return health.wait(self.spare)
 
     def try_version(self) -> None:
         """Leaves a working spare running for the restart. While the application is broken, any version may be deployed."""
         # The release may bring a new health path, so a 404 of the running version is no fault.
-        fault = replace(self.health, statuses=list(range(200, 500))).find_fault(self.main)
+        fault = replace(self.new_health, statuses=list(range(200, 500))).find_fault(self.main)
         if fault or self.list_flags():
             print(f"@note=the new version was not tried on the spare port, because {fault or 'the spare has the requests'}")
             return
         since = time.time()
         steady = time.monotonic() + STEADY_SECONDS
-        fault = self.start_spare("next")
+        fault = self.start_spare("next", self.new_health)
         if not fault:
             time.sleep(max(0, steady - time.monotonic()))
-            fault = self.health.wait(self.spare)
+            fault = self.new_health.wait(self.spare)
         if fault:
             print(read_log(self.spare, since), end="")
             self.spare.stop()
@@ -147,7 +155,7 @@ class Application:
         if job != "restart":  # systemd also runs ExecStop after the program has ended by itself
             return
         if not self.list_flags():
-            fault = self.start_spare("version")
+            fault = self.start_spare("version", self.read_health())
             if fault:
                 self.spare.stop()
                 print(f"restarting without a spare: {fault}; see journalctl -u {self.spare.name}")
@@ -159,7 +167,7 @@ class Application:
     def hand_back(self) -> None:
         if not self.list_flags():
             return
-        fault = self.health.wait(self.main)
+        fault = self.read_health().wait(self.main)
         if fault:
             print(f"the spare keeps the requests: {fault}")
             return
@@ -195,8 +203,16 @@ class Application:
                 idle_seconds = 0 if self.list_flags() else idle_seconds + 1
                 if idle_seconds > IDLE_SECONDS or self.main.show("ActiveState") in ("inactive", "failed"):
                     self.spare.stop()
-                elif self.list_flags() and not self.health.find_fault(self.main):
+                elif self.list_flags() and not self.read_health().find_fault(self.main):
                     self.retire_spare()
+
+
+def read_settings(file: str) -> dict[str, Any]:
+    return json.loads(Path("/etc/settle-app", file).read_text(encoding="utf-8"))
+
+
+def parse_health(settings: dict[str, Any]) -> Health:
+    return Health(settings["health"], settings["statuses"], settings["patience"])
 
 
 def run(*words: str) -> subprocess.CompletedProcess[str]:
@@ -246,7 +262,7 @@ def main() -> None:
     if len(sys.argv) != 3 or sys.argv[1] not in verbs:
         sys.exit(__doc__)
     signal.signal(signal.SIGINT, signal.SIG_DFL)  # no traceback after Ctrl-C
-    application = Application(sys.argv[2], is_for_main=sys.argv[1] in ("hand-over", "hand-back"))
+    application = Application(sys.argv[2])
     with contextlib.nullcontext() if sys.argv[1] == "watch" else application.lock():  # watch takes the lock for each round
         verbs[sys.argv[1]](application)
 
