@@ -31,12 +31,8 @@ func (l *lowering) refuseRepeatedValue(in *instance, v folders.Variable, instanc
 			if isItself || l.readActiveValue(other, name) != own {
 				continue
 			}
-			pos := in.Pos
-			if g, ok := in.given[v.Name]; ok {
-				pos = g.pos()
-			}
 			message := fmt.Sprintf("it has the same value as %s of %s at %s", name, other.id, l.describePlace(other.Pos, other.Declaration, other.in))
-			l.refuse(pos, in.id, v.Name, message, "choose another value")
+			l.refuse(in.findPos(v.Name), in.id, v.Name, message, "choose another value")
 			return
 		}
 	}

@@ -198,14 +198,11 @@ func (l *lowering) checkPattern(in *instance, v folders.Variable) {
 		if v.Pattern.MatchString(show(item)) {
 			continue
 		}
-		pos, shown := in.Pos, parse.Quote(show(item))
-		if g, ok := in.given[v.Name]; ok {
-			pos = g.pos()
-		}
+		shown := parse.Quote(show(item))
 		if v.Secret {
 			shown = "the value"
 		}
-		l.refuse(pos, in.id, v.Name, shown+" does not match "+v.Pattern.String(), cmp.Or(firstParagraph(v.Description), "settle explain "+in.Type+" describes the properties"))
+		l.refuse(in.findPos(v.Name), in.id, v.Name, shown+" does not match "+v.Pattern.String(), cmp.Or(firstParagraph(v.Description), "settle explain "+in.Type+" describes the properties"))
 		in.scope.Spoil(v.Name)
 		return
 	}
@@ -218,10 +215,7 @@ func (l *lowering) checkEmpty(in *instance, v folders.Variable) {
 	if !needsValue || in.Off != "" || !l.env.HasEmptyValue(in.scope, v.Name) {
 		return
 	}
-	pos := in.Pos
-	if g, ok := in.given[v.Name]; ok {
-		pos = g.pos()
-	}
+	pos := in.findPos(v.Name)
 	if !v.RefusesEmpty {
 		note := entry.Subject{ID: in.id}.Problem(pos, "the secret "+v.Name+" is empty", "a CI system passes a misspelled or unavailable secret as an empty string")
 		note.IsAlert = true
@@ -230,6 +224,14 @@ func (l *lowering) checkEmpty(in *instance, v folders.Variable) {
 	}
 	l.refuse(pos, in.id, v.Name, "the property is required and empty", "give it a value")
 	in.scope.Spoil(v.Name)
+}
+
+// findPos returns the position of a property in the manifest, or the position of the instance if it does not set the property.
+func (in *instance) findPos(property string) model.Pos {
+	if g, isGiven := in.given[property]; isGiven {
+		return g.pos()
+	}
+	return in.Pos
 }
 
 func firstParagraph(text string) string {
