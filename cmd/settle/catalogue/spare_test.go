@@ -124,7 +124,8 @@ await 'test -z "$(systemctl list-jobs --no-legend app-shop.service)"'`, 0)
 	s.expectOnlyMain(t, "v3")
 }
 
-// undoRelease also restores the settings of the rejected release. Their health path is /up, for which v2 has no route.
+// undoRelease rolls back from v3 to v2. The undo also restores the spare's settings of a rejected release, whose health path
+// is /up. v2 has no such route, so the restart must use the health path of v2.
 func (s spareHost) undoRelease(t *testing.T) {
 	t.Helper()
 	s.underTraffic(t, func() { s.expect(t, "settle undo --yes", 0, "restarted") }, "v2", "v3")

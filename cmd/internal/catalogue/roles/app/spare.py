@@ -102,8 +102,11 @@ class Application:
         self.base = Path("/opt/settle-app", name)
         self.runtime = Path("/run", self.spare.name)
 
-    def read_health(self) -> Health:
-        """Returns the check for the deployed version. main.json follows app_version, so a rejected release does not change it."""
+    def read_deployed_health(self) -> Health:
+        """Returns the health check of the deployed version.
+
+        NAME.main.json is written only after app_version has succeeded, so it keeps that check after a rejected release.
+        """
         try:
             return parse_health(read_settings(f"{self.name}.main.json"))
         except FileNotFoundError:  # spare_port was removed while the spare had the requests
@@ -155,7 +158,7 @@ class Application:
         if job != "restart":  # systemd also runs ExecStop after the program has ended by itself
             return
         if not self.list_flags():
-            fault = self.start_spare("version", self.read_health())
+            fault = self.start_spare("version", self.read_deployed_health())
             if fault:
                 self.spare.stop()
                 print(f"restarting without a spare: {fault}; see journalctl -u {self.spare.name}")
@@ -167,7 +170,7 @@ class Application:
     def hand_back(self) -> None:
         if not self.list_flags():
             return
-        fault = self.read_health().wait(self.main)
+        fault = self.read_deployed_health().wait(self.main)
         if fault:
             print(f"the spare keeps the requests: {fault}")
             return
@@ -203,7 +206,7 @@ class Application:
                 idle_seconds = 0 if self.list_flags() else idle_seconds + 1
                 if idle_seconds > IDLE_SECONDS or self.main.show("ActiveState") in ("inactive", "failed"):
                     self.spare.stop()
-                elif self.list_flags() and not self.read_health().find_fault(self.main):
+                elif self.list_flags() and not self.read_deployed_health().find_fault(self.main):
                     self.retire_spare()
 
 
