@@ -124,8 +124,8 @@ await 'test -z "$(systemctl list-jobs --no-legend app-shop.service)"'`, 0)
 	s.expectOnlyMain(t, "v3")
 }
 
-// undoRelease rolls back from v3 to v2. The undo also restores the spare's settings of a rejected release, whose health path
-// is /up. v2 has no such route, so the restart must use the health path of v2.
+// undoRelease rolls back from v3 to v2. The undo also restores shop.spare.json, which a rejected release left with the
+// health path /up. v2 has no such route, so the restart must use v2's own health path.
 func (s spareHost) undoRelease(t *testing.T) {
 	t.Helper()
 	s.underTraffic(t, func() { s.expect(t, "settle undo --yes", 0, "restarted") }, "v2", "v3")
