@@ -14,8 +14,9 @@ func TestALockOutStaysHeldWhenTheLibraryChanges(t *testing.T) {
 	eachReleaseWithAccess(t, func(s site) {
 		const apply = "settle apply access/settle.yaml --var key=none"
 		out := s.run(1, changeHash+"state/access/hold && "+apply)
-		if !strings.Contains(out, "held: file#keys") || !strings.Contains(out, "if you have corrected the cause, apply --again") {
-			s.Errorf("the lock-out is not held, or the note is missing:\n%s", out)
+		lacksDigests, hasNote := !s.has("pipeline"), strings.Contains(out, "if you have corrected the cause, apply --again")
+		if !strings.Contains(out, "held: file#keys") || hasNote != lacksDigests {
+			s.Errorf("the lock-out is not held, or the note is wrong:\n%s", out)
 		}
 		if out := s.run(1, apply); strings.Contains(out, "cannot tell whether the manifest") {
 			s.Errorf("the hold has not got its digests:\n%s", out)

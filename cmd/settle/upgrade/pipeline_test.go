@@ -1,0 +1,35 @@
+//go:build linux
+
+package upgrade
+
+import (
+	"strings"
+	"testing"
+)
+
+// eachReleaseWithPipeline is eachRelease for the releases since 0.8, whose holds have digests.
+func eachReleaseWithPipeline(t *testing.T, test func(s site)) {
+	t.Helper()
+	eachRelease(t, func(s site) {
+		if !s.has("pipeline") {
+			s.Skip("no pipeline is recorded for this release")
+		}
+		test(s)
+	})
+}
+
+func TestAnUndoneReleaseStaysHeld(t *testing.T) {
+	eachReleaseWithPipeline(t, func(s site) {
+		if out := s.run(1, "settle apply pipeline/held.yaml"); !strings.Contains(out, "held: exec#release") {
+			s.Errorf("the release is not held:\n%s", out)
+		}
+		s.wantOutput("cat pipeline/live", "good\n")
+	})
+}
+
+func TestASavedPlanWithInputsApplies(t *testing.T) {
+	eachReleaseWithPipeline(t, func(s site) {
+		s.run(0, "settle apply --strict --plan reviewed.json")
+		s.wantOutput("cd pipeline; cat database lint.log", "reviewed\nlinted\n")
+	})
+}
