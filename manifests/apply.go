@@ -10,6 +10,7 @@ import (
 	"github.com/settle-cm/settle/manifests/eval"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/manifests/schema"
+	"github.com/settle-cm/settle/model/shelltext"
 )
 
 // listSections reads the keys of a file. It returns its resources in sections: those of a
@@ -83,7 +84,7 @@ func (l *loaded) apply(by *file, a applied, types schema.Types) []decode.Section
 			}
 		case "noop", "health_check_only":
 			if !isFalse {
-				message, suggestion = "settle applies all of a manifest", "drop the resource, and run settle plan "+a.Path
+				message, suggestion = "settle applies all of a manifest", "drop the resource, and run settle plan "+shelltext.Quote(a.Path)
 			}
 		default:
 			message, suggestion = fmt.Sprintf("an applied file has no %q", key.Value), "write it on the resources in "+a.Path

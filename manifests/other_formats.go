@@ -8,6 +8,7 @@ import (
 
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/shelltext"
 )
 
 // seeMigrating is the suggestion for a file of another tool.
@@ -28,7 +29,7 @@ func (r keyReader) refuseOtherFormat(n *yaml.Node) bool {
 	}
 	switch schema := parse.Lookup(n, "schema"); {
 	case schema != nil && schema.Value == model.SavedSchema:
-		r.file.Refuse(r.sink, schema, "this is a saved plan, not a manifest", "apply it with settle apply --plan "+r.file.Path)
+		r.file.Refuse(r.sink, schema, "this is a saved plan, not a manifest", "apply it with settle apply --plan "+shelltext.Quote(r.file.Path))
 	case schema != nil && strings.HasPrefix(schema.Value, "settle."):
 		r.file.Refuse(r.sink, schema, fmt.Sprintf("this is output of settle (%s), not a manifest", schema.Value), "name the manifest")
 	case hasKeys(n, "version", "tasks"):

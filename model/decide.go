@@ -4,6 +4,8 @@ import (
 	"context"
 	"fmt"
 	"strings"
+
+	"github.com/settle-cm/settle/model/shelltext"
 )
 
 // Guards are the properties that decide whether a command has to run. They are
@@ -59,7 +61,7 @@ func (c *Guards) Decide(ctx context.Context, ask Ask) (Decision, error) {
 		d.Read = nil // it runs whether or not the paths exist
 		if missing == "" {
 			d.Reason = fmt.Sprintf("creates %s exists, but the command did not succeed in run %s%s `settle forget %s` keeps it as it is",
-				c.Creates[0], ask.Unfinished, wordsRunsAgain, ask.ID)
+				c.Creates[0], ask.Unfinished, wordsRunsAgain, shelltext.Quote(ask.ID))
 		} else {
 			d.Action, d.Reason = ActionCreate, missing
 		}

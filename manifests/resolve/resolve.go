@@ -10,6 +10,7 @@ import (
 	"github.com/settle-cm/settle/manifests/internal/patterns"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/graph"
+	"github.com/settle-cm/settle/model/shelltext"
 )
 
 // Options are what Resolve knows beyond the entries.
@@ -165,7 +166,7 @@ func addSubscribers(in entry.Entries, sink *entry.Sink) {
 	for _, r := range in.RefreshOnly {
 		if !resources[r.From].Subscribes() && sink.Count() == 0 && !in.HasHiddenEdges {
 			s := entry.Subject{ID: in.IDs[r.From], Property: "refreshonly"}
-			p := s.Problem(r.Pos, "nothing refreshes it: it runs only with --refresh "+in.IDs[r.From],
+			p := s.Problem(r.Pos, "nothing refreshes it: it runs only with --refresh "+shelltext.Quote(in.IDs[r.From]),
 				"add subscribe, or notify in what should refresh it")
 			sink.WarnValue(p, resources[r.From].Values)
 		}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/shelltext"
 )
 
 // Act is how a walk treats a resource that it has reached: it checks it, and
@@ -218,7 +219,7 @@ func unsuccessful(ctx context.Context, t *Task, o model.Result, effect *model.Ef
 		o.LastState = effect.LastState
 	}
 	if effect.Appeared != "" && t.Recorded {
-		o.Warn(fmt.Sprintf("%s appeared although the command failed: it runs again; `settle forget %s` keeps it as it is", effect.Appeared, o.ID))
+		o.Warn(fmt.Sprintf("%s appeared although the command failed: it runs again; `settle forget %s` keeps it as it is", effect.Appeared, shelltext.Quote(o.ID)))
 	}
 	return o
 }

@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"syscall"
 
+	"github.com/settle-cm/settle/model/shelltext"
 	"github.com/settle-cm/settle/providers/replace"
 )
 
@@ -157,7 +158,7 @@ func checkOwn(path string, info fs.FileInfo) error {
 	case known && uid != os.Geteuid():
 		return &Error{Message: fmt.Sprintf("cannot use state directory: %s is owned by %s, and this is %s%s", path, userName(uid), userName(os.Geteuid()), adviceStateDir)}
 	case known && (info.Mode()&0o002 != 0 || info.Mode()&0o020 != 0 && !hasPrivateGroup(path, info)):
-		return &Error{Message: fmt.Sprintf("cannot use state directory: others may write to %s; look at what is in it, then run chmod go-w %s%s", path, path, adviceStateDir)}
+		return &Error{Message: fmt.Sprintf("cannot use state directory: others may write to %s; look at what is in it, then run chmod go-w %s%s", path, shelltext.Quote(path), adviceStateDir)}
 	}
 	return nil
 }

@@ -15,6 +15,7 @@ import (
 	"syscall"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/shelltext"
 )
 
 // newStartError words the error with which a file could not be started.
@@ -63,7 +64,7 @@ func describeNoAccess(file string) string {
 	case !st.Mode().IsRegular():
 		return name + " is not a regular file"
 	case st.Mode()&0o111 == 0:
-		return name + " is not executable: run chmod +x " + name
+		return name + " is not executable: run chmod +x " + shelltext.Quote(file)
 	case isNoexec(file):
 		return name + " is executable, but its file system is mounted noexec"
 	}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/bounded"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/shelltext"
 )
 
 // listStanza is the type of the extra stanza (age header entry) in which settle stores a digest of all recipients. The
@@ -117,7 +118,7 @@ func NoteStale(paths []string) (notes []model.Problem) {
 		if data, err := bounded.ReadFile(file, bounded.Data); err == nil && to.IsStale(data) {
 			notes = append(notes, model.Problem{Pos: model.Pos{File: file}, Note: true, Advice: model.Advice{
 				Message:    "it is encrypted for other keys than those in " + to.Path,
-				Suggestion: "run settle secret rekey " + file + ", and change the secrets that a removed key could read",
+				Suggestion: "run settle secret rekey " + shelltext.Quote(file) + ", and change the secrets that a removed key could read",
 			}})
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/shelltext"
 	"github.com/settle-cm/settle/providers/files"
 	"github.com/settle-cm/settle/providers/proc"
 )
@@ -46,13 +47,19 @@ func warnOfExposed(m *model.Manifest, read []string, redact func(string) string)
 		return nil
 	}
 	name := cmp.Or(shown[path], path)
-	advice := model.Advice{Message: "another user may write this file, and root does what it says", Suggestion: "chown root " + name + " && chmod go-w " + name}
+	advice := model.Advice{Message: "another user may write this file, and root does what it says", Suggestion: suggestOwning(name)}
 	if entry != path {
 		advice = model.Advice{
 			Message:    "another user may replace this file, and root does what it says: " + entry + " is writable by others or not owned by root",
-			Suggestion: "chown root " + entry + " && chmod go-w " + entry,
+			Suggestion: suggestOwning(entry),
 		}
 	}
 	advice.Message, advice.Suggestion = redact(advice.Message), redact(advice.Suggestion) // a source or a program may be named by a secret
 	return []model.Problem{{Pos: model.Pos{File: redact(name)}, Advice: advice}}
+}
+
+// suggestOwning returns the shell command that makes path writable only by root.
+func suggestOwning(path string) string {
+	path = shelltext.Quote(path)
+	return "chown root " + path + " && chmod go-w " + path
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/shelltext"
 )
 
 // Shipped is the virtual directory of the types that are built into settle. It does not exist on disk.
@@ -53,7 +54,7 @@ func (p *Files) DecryptSource(s entry.Subject, by *parse.File, dir string, path 
 	case p.MaySkip != nil && p.MaySkip(err):
 		p.Sink.Note(model.Problem{Pos: model.Pos{File: show}, Advice: model.Advice{Message: "it is not checked, because " + err.Error()}})
 	case errors.Is(err, fs.ErrNotExist):
-		p.Sink.Refuse(s.Problem(path.Pos, fmt.Sprintf("read %s: %v", parse.Quote(path.Text), err), "create it with settle secret edit "+show))
+		p.Sink.Refuse(s.Problem(path.Pos, fmt.Sprintf("read %s: %v", parse.Quote(path.Text), err), "create it with settle secret edit "+shelltext.Quote(show)))
 	default:
 		p.Sink.Refuse(s.Problem(path.Pos, fmt.Sprintf("decrypt %s: %v", parse.Quote(path.Text), err), model.SuggestionOf(err)))
 	}

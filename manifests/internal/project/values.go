@@ -13,6 +13,7 @@ import (
 	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/shelltext"
 	"github.com/settle-cm/settle/model/value"
 )
 
@@ -46,7 +47,7 @@ func (p *Files) ReadValues(by *parse.File, dir string, path model.Value) (file o
 		}
 		message = fmt.Sprintf("read %q: %v", file.Path, err)
 		if errors.Is(err, fs.ErrNotExist) && strings.HasSuffix(abs, outside.EncryptedExtension) {
-			suggestion = "create it with settle secret edit " + file.Path
+			suggestion = "create it with settle secret edit " + shelltext.Quote(file.Path)
 		}
 	}
 	p.Sink.Refuse(varsFrom.Problem(path.Pos, message, suggestion))

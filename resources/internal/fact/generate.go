@@ -13,6 +13,7 @@ import (
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
+	"github.com/settle-cm/settle/model/shelltext"
 	"github.com/settle-cm/settle/resources/internal/accounts"
 )
 
@@ -71,7 +72,7 @@ func (g *generated) Check(_ context.Context, ask model.Ask) (model.Decision, err
 	case found.Kind != disk.Missing:
 		return model.Decision{Reason: g.path + " exists", LastState: g.remember(ask.LastState)}, nil
 	case g.remember(ask.LastState) == "":
-		return model.Decision{}, fmt.Errorf("%s has vanished: restore it, or run settle forget %s to generate a new value", g.path, ask.ID)
+		return model.Decision{}, fmt.Errorf("%s has vanished: restore it, or run settle forget %s to generate a new value", g.path, shelltext.Quote(ask.ID))
 	}
 	d := model.Decision{
 		Act: true, Action: model.ActionCreate, Reason: "generate " + g.path,

@@ -13,6 +13,7 @@ import (
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/secret"
+	"github.com/settle-cm/settle/model/shelltext"
 )
 
 // CommandReplacements maps commands of other tools to settle's.
@@ -105,7 +106,7 @@ func explainUnknownWord(node *kong.Node, said, word, near string, extensions []s
 	case isCommand && word == "":
 		return model.Advice{Message: "the name of a command is empty", Suggestion: "check for a variable that is not set"}
 	case isCommand && slices.Contains(extensions, filepath.Ext(word)):
-		replacement = "settle apply " + word
+		replacement = "settle apply " + shelltext.Quote(word)
 	}
 	message := said + " " + word
 	if replacement != "" {

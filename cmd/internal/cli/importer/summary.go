@@ -7,6 +7,7 @@ import (
 	"text/tabwriter"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/shelltext"
 )
 
 // idleModules change nothing on a host, so the summary does not count them as tasks.
@@ -116,7 +117,7 @@ func (p *Project) Summary() string {
 func (p *Project) describeNext(total tally) string {
 	argument, count := "", len(slices.DeleteFunc(slices.Clone(p.drafts), func(d *draft) bool { return d.isKept }))
 	if p.ManifestPath() != "settle.yaml" {
-		argument = " " + p.ManifestPath()
+		argument = " " + shelltext.Quote(p.ManifestPath())
 	}
 	text := fmt.Sprintf("made %s and %s, for ansible-core %s\n", p.ManifestPath(), model.CountNoun(count, "type"), p.Ansible)
 	if p.hasManifest {

@@ -17,6 +17,7 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/bounded"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/shelltext"
 )
 
 // Prompt is used in place of a file name to prompt the user for the password.
@@ -172,7 +173,7 @@ func (s *source) readFile(ctx context.Context, mayRun bool) (string, error) {
 		return "", fmt.Errorf("%w: let it print only the password", err)
 	}
 	if _, hasRun := errors.AsType[*exec.ExitError](err); err != nil && !hasRun {
-		return "", fmt.Errorf("it is executable, and does not start: %s; if it holds the password itself, run chmod -x %s", model.WithoutPath(err).Error(), s.path)
+		return "", fmt.Errorf("it is executable, and does not start: %s; if it holds the password itself, run chmod -x %s", model.WithoutPath(err).Error(), shelltext.Quote(s.path))
 	}
 	return strings.Trim(string(out), "\r\n"), err
 }

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/shelltext"
 	"github.com/settle-cm/settle/model/spelling"
 )
 
@@ -42,7 +43,7 @@ func suggestManifest(path string) string {
 	}
 	isName := filepath.Ext(path) == "" && base == path && slices.Contains(names, DefaultManifest)
 	if isName || strings.Contains(path, "#") {
-		return ": to plan or apply one resource, use --only " + path
+		return ": to plan or apply one resource, use --only " + shelltext.Quote(path)
 	}
 	return ": name a manifest that is there, or make one with settle init"
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/bounded"
 	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/shelltext"
 )
 
 // Edition is the first manifest edition in which settle honors ansible.cfg.
@@ -79,7 +80,7 @@ func Find(manifest string, sources []string) (*Config, error) {
 			continue
 		}
 		if info, err := os.Stat(dir); err == nil && info.Mode()&0o002 != 0 { // Ansible skips it too: the file can name programs to run
-			return &Config{}, refuse(model.Pos{File: path}, "every user may write to the directory of this file", "run chmod o-w "+dir+", or name the file under hosts")
+			return &Config{}, refuse(model.Pos{File: path}, "every user may write to the directory of this file", "run chmod o-w "+shelltext.Quote(dir)+", or name the file under hosts")
 		}
 		return Read(path)
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/shelltext"
 	"github.com/settle-cm/settle/model/spelling"
 )
 
@@ -37,7 +38,7 @@ func (b *builder) readINI(path, text string) error {
 		var err error
 		switch header := sectionPattern().FindStringSubmatch(line); {
 		case i == 0 && strings.HasPrefix(line, "#!"):
-			err = refuse(pos, "this is a dynamic inventory, and it is not executable", "run chmod +x "+path)
+			err = refuse(pos, "this is a dynamic inventory, and it is not executable", "run chmod +x "+shelltext.Quote(path))
 		case line == "" || line[0] == '#' || line[0] == ';':
 		case header == nil:
 			err = b.readLine(pos, line, in)

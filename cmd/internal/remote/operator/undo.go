@@ -13,6 +13,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
 	"github.com/settle-cm/settle/cmd/internal/runinfo"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/shelltext"
 )
 
 // keepLastRollout restricts an undo to the hosts that the last rollout changed. Other hosts would roll back an earlier run
@@ -48,7 +49,7 @@ func (c *Command) keepLastRollout(ctx context.Context, r *rollout.Run) *exit.Ref
 		r.Hosts, c.names = kept, names
 		_, _ = c.warn(model.Problems{{Pos: model.Pos{File: c.Payload.Path}, Note: true, Advice: model.Advice{ // cannot fail when isStrict is false
 			Message:    "the undo leaves " + model.ListPaths(left) + " alone, where the last rollout has no run to roll back",
-			Suggestion: "to undo other runs there, give --limit " + strings.Join(left, ","),
+			Suggestion: "to undo other runs there, give --limit " + shelltext.Quote(strings.Join(left, ",")),
 		}}}, false)
 	}
 	return nil

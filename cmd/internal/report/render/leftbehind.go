@@ -7,6 +7,7 @@ import (
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/download"
+	"github.com/settle-cm/settle/model/shelltext"
 )
 
 // leftReason is the key that groups orphaned objects into one note.
@@ -36,8 +37,8 @@ func leftBehindNotes(r *model.Report) (notes []model.Problem) {
 		list, reason := byReason[key], key.Kept
 		names := nameLeftBehind(list)
 		ref := "REF"
-		if !slices.ContainsFunc(list, func(l model.LeftBehind) bool { return l.ID != list[0].ID }) && !strings.ContainsAny(list[0].ID, " '\"$") {
-			ref = list[0].ID
+		if !slices.ContainsFunc(list, func(l model.LeftBehind) bool { return l.ID != list[0].ID }) {
+			ref = shelltext.Quote(list[0].ID)
 		}
 		advice := model.Advice{Message: "left behind: " + model.ListPaths(names), Suggestion: "remove with --prune, or keep with settle forget " + ref}
 		if reason != "" {

@@ -1,6 +1,9 @@
 package render
 
-import "github.com/settle-cm/settle/model"
+import (
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/shelltext"
+)
 
 // OwedRefresh is one refresh that is owed, as `settle owed` shows it.
 type OwedRefresh struct {
@@ -36,7 +39,7 @@ func Owed(owed []OwedRefresh, unfinished []Unfinished, columns int) []byte {
 		case d.Now != "":
 			note += ", is now " + d.Now
 		case d.Orphan:
-			note += "; it is gone from the manifest: settle forget " + d.ID
+			note += "; it is gone from the manifest: settle forget " + shelltext.Quote(d.ID)
 		}
 		rows = append(rows, []string{d.ID, "refresh owed", note})
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/report/columns"
 	"github.com/settle-cm/settle/cmd/internal/report/escape"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/shelltext"
 )
 
 // Text returns reports for people: the resources that are not stable, the details
@@ -337,7 +338,7 @@ func (t *textReport) field(label string, lines []string) {
 // or the flag for the next time.
 func howToShowAll(r *model.Report) string {
 	if r.State.Dir != "" && mode.Parse(r.Mode) == mode.Apply && r.Manifest != "-" { // the run is stored
-		return strings.TrimSuffix("settle show -v "+escape.Text(r.Manifest), " settle.yaml")
+		return strings.TrimSuffix("settle show -v "+escape.Text(shelltext.Quote(r.Manifest)), " settle.yaml")
 	}
 	return "-v"
 }
