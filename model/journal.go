@@ -16,12 +16,12 @@ type RecordKind string
 const (
 	RecordRun        RecordKind = "run"      // a run began: Run, Time, User, Admin, PID
 	RecordDone       RecordKind = "done"     // that run ended: the same, and Took, Exit, Summary, Keep
-	RecordBegan      RecordKind = "begin"    // a resource is about to act: Run, ID, Alias, Subscribers, Missing, Tag, Boot
+	RecordBegan      RecordKind = "begin"    // a resource is about to act: Run, ID, Alias, Subscribers, Missing, Absent, Tag, Boot
 	RecordProcess    RecordKind = "pid"      // it started this process: Run, ID, Process; compacted also Tag
-	RecordEnded      RecordKind = "end"      // it ended: Run, ID, Alias, End
+	RecordEnded      RecordKind = "end"      // it ended: Run, ID, Alias, End, Absent
 	RecordSettled    RecordKind = "settle"   // a check decided not to act, which settles its owed refreshes: Run, ID, Alias
 	RecordOwed       RecordKind = "owe"      // a refresh is owed: ID (subscriber), By, Run (since)
-	RecordUnfinished RecordKind = "mark"     // an attempt left creates unfinished: ID, Run (of the attempt)
+	RecordUnfinished RecordKind = "mark"     // an attempt left creates unfinished: ID, Run (of the attempt), Left
 	RecordLastState  RecordKind = "last"     // the last state of a resource, "" when it is unknown: Run, ID, Alias, LastState; or Creation or Suspension alone
 	RecordManifest   RecordKind = "manifest" // the manifest that the state belongs to: Path
 	RecordForget     RecordKind = "forget"   // the memory of ID (and Alias) is dropped; of all resources when ID is ""
@@ -81,6 +81,9 @@ type Record struct {
 	Planned     bool              `json:"planned,omitempty"` // the run has applied a saved plan
 	Outcome     RunOutcome        `json:"outcome,omitzero"`
 	RunOrigin
+
+	Absent []string `json:"absent,omitempty"` // Creates.Sum of each `creates` path that is missing at this moment
+	Left   []string `json:"left,omitzero"`    // see Memory.LeftPaths
 }
 
 // ByHand takes the place of the publisher in a refresh that a user has asked for.
@@ -155,6 +158,10 @@ type Memory struct {
 	Reboots    map[string]Record       // by id: the attempt of this boot to reboot that did not succeed, as its begin
 	Creations  []*Creation             // oldest first; they must not be changed
 	Suspended  []Suspension            // the units that are stopped for a successor
+
+	// LeftPaths has, for an id in Unfinished, Creates.Sum of each path that its attempts may have left incomplete. The list
+	// is empty if they left none, and nil if that is unknown, as in a journal of settle 0.8.
+	LeftPaths map[string][]string
 
 	owed map[string][]int // by id: indexes into Owed
 }
@@ -308,7 +315,7 @@ func (m *Memory) Records() []Record {
 		records = append(records, Record{Kind: RecordManifest, Path: m.Manifest})
 	}
 	for _, id := range slices.Sorted(maps.Keys(m.Unfinished)) {
-		records = append(records, Record{Kind: RecordUnfinished, ID: id, Run: m.Unfinished[id]})
+		records = append(records, Record{Kind: RecordUnfinished, ID: id, Run: m.Unfinished[id], Left: m.LeftPaths[id]})
 	}
 	for _, id := range slices.Sorted(maps.Keys(m.LastStates)) {
 		records = append(records, Record{Kind: RecordLastState, Run: m.LastRuns[id], ID: id, LastState: m.LastStates[id]})

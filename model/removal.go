@@ -9,6 +9,9 @@ type Footprint struct {
 	Uses  []string   // absolute paths that must not be pruned while the resource is declared
 	After []string   // directories whose orphaned files are pruned first, such as apt's sources
 
+	Creates Creates // nil unless the resource is a command with `creates`
+	Touches string  // the path of a `file` without content, which creates an empty file if the path is missing
+
 	// These describe the path that the resource manages.
 	Directory bool // it must be a directory
 	Leaf      bool // it must not be a directory

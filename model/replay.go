@@ -49,6 +49,7 @@ type replayState struct {
 	owed       map[string]*owedRefreshes // by subscriber
 	count      int                       // of all refreshes ever owed
 	unfinished map[string]string
+	leftPaths  map[string][]string
 	strays     map[string]StrayProcess
 	lastStates map[string]string
 	lastRuns   map[string]string
@@ -127,6 +128,7 @@ func (f *replayState) addRecord(record Record) {
 			f.countAsFailed(before)
 		}
 		f.open[record.ID] = record
+		f.dropLeftPaths(record.Absent)
 		f.forgetReboot(record.ID, record.Alias)
 		f.recorded[record.ID] = 0
 		f.begun = append(f.begun, record.ID)
@@ -143,6 +145,7 @@ func (f *replayState) addRecord(record Record) {
 		f.owe(OwedRefresh{record.ID, record.By, record.Run})
 	case RecordUnfinished:
 		f.unfinished[record.ID] = record.Run
+		f.setLeftPaths(record.ID, record.Left)
 	case RecordLastState:
 		if record.Creation != nil {
 			f.creations.add(record.Creation)
@@ -190,9 +193,7 @@ func (f *replayState) endAttempt(record Record) {
 		f.settle(record.ID, record.Alias)
 		f.clearUnfinished(record.ID, record.Alias)
 	case EndFailed, EndIgnored, EndInterrupted:
-		if began.Missing {
-			f.unfinished[record.ID] = record.Run
-		}
+		f.markUnfinished(began, record.Absent)
 		f.awaitReboot(began)
 	}
 	switch record.End {
@@ -232,9 +233,7 @@ func (f *replayState) countAsFailed(began Record) {
 		f.oweSubscribers(began)
 		return
 	}
-	if began.Missing {
-		f.unfinished[began.ID] = began.Run
-	}
+	f.markUnfinished(began, nil)
 	f.awaitReboot(began)
 	f.expectStray(began)
 	f.oweSubscribers(began)
@@ -308,6 +307,7 @@ func (f *replayState) settle(ids ...string) {
 func (f *replayState) clearUnfinished(ids ...string) {
 	for _, id := range ids {
 		delete(f.unfinished, id)
+		delete(f.leftPaths, id)
 	}
 }
 
@@ -319,6 +319,7 @@ func (f *replayState) forget(record Record) {
 	if record.ID == "" {
 		clear(f.owed)
 		clear(f.unfinished)
+		clear(f.leftPaths)
 		clear(f.lastStates)
 		clear(f.lastRuns)
 		clear(f.reboots)
@@ -359,6 +360,7 @@ func (f *replayState) toMemory() Memory {
 		m.Owed = append(m.Owed, refresh.OwedRefresh)
 	}
 	m.Creations = slices.DeleteFunc(f.creations.list, func(c *Creation) bool { return c == nil })
+	m.LeftPaths = f.leftPaths
 	m.Suspended = f.creations.suspended
 	m.indexOwed()
 	return m

@@ -77,6 +77,10 @@ func (c *forgetCommand) run(a *app) []exit.Ending {
 			}
 		}
 		records, known := state.Forget(ref, o.Manifest, memory)
+		var moved []model.Record
+		if known { // ref may be the corrected name of a failed command
+			moved = state.MoveUnfinished(o.Manifest, &memory)
+		}
 		dropped := state.ListForgotten(memory, records)
 		if c.All {
 			if err := j.SaveObjects(nil); err != nil {
@@ -85,7 +89,7 @@ func (c *forgetCommand) run(a *app) []exit.Ending {
 		}
 		switch {
 		case len(dropped) > 0:
-			if err := j.Append(records, true); err != nil {
+			if err := j.Append(append(moved, records...), true); err != nil {
 				return err
 			}
 			a.say("dropped " + strings.Join(dropped, ", "))

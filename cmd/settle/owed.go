@@ -5,6 +5,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
+	"github.com/settle-cm/settle/cmd/internal/run/state"
 )
 
 type owedCommand struct {
@@ -37,6 +38,9 @@ func (c *owedCommand) run(a *app) []exit.Ending {
 	}
 	if snap.Active != nil {
 		a.err.Info("an apply is running: what is owed may change")
+	}
+	if whole {
+		state.MoveUnfinished(o.Manifest, &memory)
 	}
 	refreshes, unfinished := render.ListOwed(&memory, o.Manifest, whole)
 	if c.Output == "json" {

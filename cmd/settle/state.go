@@ -36,7 +36,11 @@ func (a *app) openState(q stateQuery, values valueFlags) *manifestState {
 	o := &manifestState{format: q.format}
 	switch {
 	case q.name == "":
-		o.Loaded = a.loadAlone(q.path, project.LoadOptions{Mode: q.mode, Needs: q.needs, IsLocal: q.isLocal}, values)
+		options := project.LoadOptions{Mode: q.mode, Needs: q.needs, IsLocal: q.isLocal}
+		if q.mode == mode.Owed || q.mode == mode.Forget { // state.MoveUnfinished needs the state's key
+			options.World.StateDir, _ = journal.Dir(q.dir, os.Getenv, os.Geteuid()) // OpenState reports the error
+		}
+		o.Loaded = a.loadAlone(q.path, options, values)
 	case a.guest != nil: // the operator has sent no manifest
 		o.Loaded = project.FromName(newReport(q.mode, q.path), q.name, a.guest.Project.FormerName)
 	default:

@@ -116,6 +116,8 @@ type walk struct {
 
 	ended     int   // resources that have ended so far
 	followers []int // see listFollowers
+
+	creators map[int][]int // see findCreators
 }
 
 // node is the state of one resource in a walk. Indexes of resources are -1 for no
@@ -183,6 +185,7 @@ func newWalk(plan *model.Plan, opts Options) *walk {
 			}
 		}
 	}
+	w.creators = findCreators(m)
 	w.takeTurns()
 	w.groupPeers()
 	for i := range w.nodes {
@@ -368,6 +371,7 @@ func (w *walk) beginRecord(msg message) model.Record {
 	record := model.Record{
 		Kind: model.RecordBegan, Run: w.plan.Run, ID: r.ID(), Alias: r.AliasID(),
 		Subscribers: r.Subscribers, Missing: msg.result.Missing, Tag: w.tag(msg.n),
+		Absent: w.sumAbsent(msg.n, &msg.result),
 	}
 	if w.nodes[msg.n].reboots {
 		record.Boot = w.opts.Boot
@@ -431,7 +435,7 @@ func (w *walk) end(n int, o model.Result) {
 	r := &w.m.Resources[n]
 	o.LastRun = w.plan.Memory.LastRunOf(r)
 	if w.nodes[n].journaled {
-		w.records = append(w.records, endRecords(w.plan.Run, r, &o)...)
+		w.records = append(w.records, endRecords(w.plan.Run, r, &o, w.sumAbsent(n, &o))...)
 	}
 	if o.LastState != "" || o.Acted && w.stillRemembers(n) {
 		w.records = append(w.records, lastStateRecord(r, o.LastState, lastStateRun(w.plan.Run, &o)))

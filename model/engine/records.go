@@ -2,8 +2,8 @@ package engine
 
 import "github.com/settle-cm/settle/model"
 
-// endRecords returns the records of how a resource ended.
-func endRecords(run string, r *model.Resource, o *model.Result) []model.Record {
+// endRecords returns the records of how a resource ended. absent is model.Record.Absent.
+func endRecords(run string, r *model.Resource, o *model.Result, absent []string) []model.Record {
 	if !o.Settles && !o.Acted {
 		return nil
 	}
@@ -29,6 +29,7 @@ func endRecords(run string, r *model.Resource, o *model.Result) []model.Record {
 	case o.Status == model.Failed:
 		record.End = model.EndFailed
 	}
+	record.Absent = absent
 	records := []model.Record{record}
 	if o.Owes {
 		for _, subscriber := range r.Subscribers {

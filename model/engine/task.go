@@ -228,6 +228,11 @@ func (w *walk) takeTurns() {
 	for n, before := range turnsOfOwners(w.m, w.nodes) {
 		wait(n, before, true)
 	}
+	for _, n := range w.m.Order {
+		for _, command := range w.creators[n] { // with several jobs, the empty file could otherwise come first
+			wait(n, command, false)
+		}
+	}
 	for n, before := range turnsOfRemovals(w.m) {
 		wait(n, before, w.m.Resources[n].Removal)
 	}

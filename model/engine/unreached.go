@@ -10,12 +10,12 @@ import (
 )
 
 // blocked returns the first upstream resource, in the order of the edges, whose end
-// makes this one be skipped.
+// makes this one be skipped, or else the result of findFailedCreator.
 func (w *walk) blocked(n int) (cause int, ok bool) {
 	if needed := w.m.ListNeeded(n, func(on int) bool { return w.results[on].Blocks() }, nil); len(needed) > 0 {
 		return needed[0], true
 	}
-	return 0, false
+	return w.findFailedCreator(n)
 }
 
 func (w *walk) skip(n, cause int) {

@@ -63,6 +63,9 @@ func (w *world) decode(b *model.Body) model.Spec {
 	c.decodeUndo(b)
 	c.checkPins(b)
 	b.Footprint.Uses = c.listUses(b)
+	if len(c.guards.Creates) > 0 {
+		b.Footprint.Creates = createdPaths{c}
+	}
 	c.warnOfMistakes(b)
 	return c
 }

@@ -87,6 +87,9 @@ func (f *file) claim(b *model.Body) {
 		p.Uses = []string{b.Occupied.Target}
 	}
 	p.Absent = b.Occupied.Absent
+	if f.hasOnlyAttributes() {
+		p.Touches = f.path
+	}
 	if f.kind != disk.Missing {
 		b.NeedsAccount("owner", "group")
 	}

@@ -3,10 +3,12 @@ package run
 import (
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/project"
+	"github.com/settle-cm/settle/cmd/internal/run/state"
 	"github.com/settle-cm/settle/cmd/internal/run/walk"
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/model"
@@ -28,6 +30,7 @@ func (j *Request) readFactsEarly(ctx context.Context, l *project.Loaded) {
 	}
 	for goesOn := ok; goesOn && l.Refused == nil; {
 		l.Facts.MoveRefreshes(l.Whole, memory.Owed, &memory, "")
+		state.MoveUnfinished(l.Whole, &memory)
 		memory.Owe(oweByHand(l.Whole, j.Refresh, l.Report.Run))
 		readable, required := l.Facts.ListReadable(j.saved)
 		var planned []model.Result
@@ -71,16 +74,17 @@ func (r *run) readFacts(ctx context.Context, ready []string) {
 	} else if err := r.scope.LoadAgain(ctx); err != nil {
 		l.Facts.FailUnread(l.Whole, err)
 	}
-	unfollowed := r.state.Append(r.state.updateForFacts(l, true), false)
+	unfollowed := r.state.Append(r.state.updateForNames(l, true), false)
 	unsaved := r.saveClaims()
 	r.err = errors.Join(unfollowed, unsaved)
 }
 
-// updateForFacts updates the state for resources whose names contain a fact that has now been read. It returns the records to
-// append to the journal.
-func (m *runState) updateForFacts(l *project.Loaded, hasWalked bool) []model.Record {
+// updateForNames updates the state for resources whose names have changed: corrected commands, and names with a fact that
+// has now been read. It returns the records to append to the journal.
+func (m *runState) updateForNames(l *project.Loaded, hasWalked bool) []model.Record {
 	if m.locked == nil {
 		l.Facts.MoveRefreshes(l.Whole, m.Owed, &m.Memory, l.Report.Run)
+		state.MoveUnfinished(l.Whole, &m.Memory)
 		return nil
 	}
 	owed := m.Owed
@@ -88,5 +92,7 @@ func (m *runState) updateForFacts(l *project.Loaded, hasWalked bool) []model.Rec
 		now := m.locked.Memory()
 		owed, m.Creations = now.Owed, now.Creations
 	}
-	return append(l.Facts.MoveRefreshes(l.Whole, owed, &m.Memory, l.Report.Run), l.Facts.DropLastStates(l.Whole, &m.Memory)...)
+	refreshes := l.Facts.MoveRefreshes(l.Whole, owed, &m.Memory, l.Report.Run)
+	unfinished := state.MoveUnfinished(l.Whole, &m.Memory)
+	return slices.Concat(refreshes, unfinished, l.Facts.DropLastStates(l.Whole, &m.Memory))
 }

@@ -29,7 +29,7 @@ type runState struct {
 	manualRefreshes int  // number of refreshes that --refresh added to Owed
 
 	lastChange  string         // see model.SavedPlan
-	factRecords []model.Record // records from updateForFacts; a refused run must not write them
+	factRecords []model.Record // records from updateForNames; a refused run must not write them
 	refusal     *model.Problem // a plan's first "apply will refuse" warning
 }
 
@@ -151,7 +151,7 @@ func reportOwed(store journal.Store, l *project.Loaded) {
 // that are no longer declared.
 func (r *run) handleMissingState(m *runState) *exit.Refusal {
 	l := r.l
-	m.factRecords = m.updateForFacts(l, false)
+	m.factRecords = m.updateForNames(l, false)
 	for _, debt := range m.OrphanedRefreshes(l.Whole) {
 		if len(l.Facts.Unread) > 0 { // a resource may get this name once the facts are read
 			break

@@ -24,7 +24,7 @@ func TestOwedListsRefreshesAndUnfinished(t *testing.T) {
 			{ID: "exec#lost", SinceRun: "1"},
 			{ID: "exec#old", By: "exec#p", SinceRun: "1", Now: "exec#new"},
 			{ID: "exec#gone\n", By: "exec#p", SinceRun: "2", Orphan: true},
-		}, []Unfinished{{"exec#m", "3"}},
+		}, []Unfinished{{ID: "exec#m", Run: "3"}},
 			"exec#s        refresh owed   by exec#p since run 1\n" +
 				"exec#lost     refresh owed   because the state was missing in run 1\n" +
 				"exec#old      refresh owed   by exec#p since run 1, is now exec#new\n" +

@@ -16,7 +16,10 @@ type OwedRefresh struct {
 
 // Unfinished is a resource whose creates a failed run left incomplete, as
 // `settle owed` shows it.
-type Unfinished struct{ ID, Run string }
+type Unfinished struct {
+	ID, Run string
+	Orphan  bool // the manifest does not declare it
+}
 
 // Owed returns the owed refreshes and unfinished resources of a manifest, for people. It wraps
 // the lines as History does.
@@ -44,7 +47,11 @@ func Owed(owed []OwedRefresh, unfinished []Unfinished, columns int) []byte {
 		rows = append(rows, []string{d.ID, "refresh owed", note})
 	}
 	for _, u := range unfinished {
-		rows = append(rows, []string{u.ID, "unfinished", "by run " + u.Run + ": it runs again, even if its creates paths exist"})
+		next := ": it runs again, even if its creates paths exist"
+		if u.Orphan {
+			next = "; it is gone from the manifest: settle forget " + shelltext.Quote(u.ID)
+		}
+		rows = append(rows, []string{u.ID, "unfinished", "by run " + u.Run + next})
 	}
 	return wrapLines(AlignColumns(rows), columns)
 }
@@ -73,7 +80,7 @@ func ListOwed(m *model.Memory, manifest *model.Manifest, whole bool) ([]OwedRefr
 	var marks []Unfinished
 	for _, fact := range m.Records() {
 		if fact.Kind == model.RecordUnfinished {
-			marks = append(marks, Unfinished{ID: fact.ID, Run: fact.Run})
+			marks = append(marks, Unfinished{ID: fact.ID, Run: fact.Run, Orphan: whole && names[fact.ID] == ""})
 		}
 	}
 	return debts, marks

@@ -1,0 +1,71 @@
+package state
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// MoveUnfinished handles failed commands that are no longer declared. A command is often its own name, so correcting it
+// renames the resource. If a declared command has a path under `creates` that the failed command left, it takes over the
+// failed command's state, and so runs although the path exists. MoveUnfinished updates memory, and returns the records for
+// the journal.
+func MoveUnfinished(whole *model.Manifest, memory *model.Memory) (records []model.Record) {
+	if len(memory.LeftPaths) == 0 {
+		return nil
+	}
+	declared := whole.ListIDs()
+	for _, id := range slices.Sorted(maps.Keys(memory.LeftPaths)) {
+		if declared[id] {
+			continue
+		}
+		isOwed := func(o model.OwedRefresh) bool { return o.ID == id }
+		if successor := findCreator(whole, memory.LeftPaths[id]); successor != "" {
+			records = append(records, copyUnfinished(memory, id, successor)...)
+		} else if len(memory.LeftPaths[id]) > 0 || slices.ContainsFunc(memory.Owed, isOwed) {
+			continue // a later manifest may have the path or the name again
+		}
+		records = append(records, model.Record{Kind: model.RecordForget, ID: id}) // last, so that a cut journal loses nothing
+		delete(memory.Unfinished, id)
+		delete(memory.LeftPaths, id)
+		memory.Owed = slices.DeleteFunc(slices.Clone(memory.Owed), isOwed)
+	}
+	memory.Owe(records)
+	return records
+}
+
+// findCreator returns the id of the first enabled command that has one of the paths under `creates`, or "". sums are
+// results of model.Creates.Sum.
+func findCreator(whole *model.Manifest, sums []string) string {
+	for _, n := range whole.Order {
+		r := &whole.Resources[n]
+		creates := r.Footprint.Creates
+		if _, lacksFact := r.Spec.(*model.Waiting); lacksFact || creates == nil || r.Off != "" {
+			continue
+		}
+		if slices.ContainsFunc(creates.List(), func(path string) bool { return slices.Contains(sums, creates.Sum(path, false)) }) {
+			return r.ID()
+		}
+	}
+	return ""
+}
+
+// copyUnfinished returns the records that copy a failed attempt, its process and its pending refreshes to another id. It
+// updates memory, except for the refreshes.
+func copyUnfinished(memory *model.Memory, from, to string) []model.Record {
+	memory.Unfinished[to] = memory.Unfinished[from]
+	memory.LeftPaths[to] = slices.Concat(memory.LeftPaths[to], memory.LeftPaths[from])
+	records := []model.Record{{Kind: model.RecordUnfinished, ID: to, Run: memory.Unfinished[to], Left: memory.LeftPaths[to]}}
+	if stray, mayRun := memory.Strays[from]; mayRun {
+		stray.ID = to
+		memory.Strays[to] = stray
+		records = append(records, model.Record{Kind: model.RecordProcess, ID: to, Run: stray.Run, Process: &stray.Process, Tag: stray.Tag})
+	}
+	for _, owed := range memory.Owed {
+		if owed.ID == from {
+			records = append(records, model.Record{Kind: model.RecordOwed, ID: to, By: owed.By, Run: owed.Since})
+		}
+	}
+	return records
+}
