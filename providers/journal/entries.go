@@ -43,6 +43,7 @@ const (
 	questionsFile
 	answersFile
 	helperCountsFile
+	announcedFile
 )
 
 // layout lists everything that settle stores in the state directory. All paths come from this table, so that IsOwn and the
@@ -74,6 +75,7 @@ var layout = [...]row{
 	questionsFile:    {name: "questions"},
 	answersFile:      {name: "answers"},
 	helperCountsFile: {name: "helpers.json"},
+	announcedFile:    {name: "announced"},
 }
 
 type row struct {

@@ -241,7 +241,7 @@ func (r *run) collect(ctx context.Context) {
 	report.Resources, report.Times = r.show.ReportResources(r.results), r.show.Times()
 	var err error
 	report.LeftBehind, err = r.last.Finish(ctx, r.results)
-	r.err = cmp.Or(r.err, err)
+	r.err = cmp.Or(r.err, err, r.warnOfOrphanedRefreshes())
 	report.Warnings = append(report.Warnings, r.last.Notes...)
 }
 

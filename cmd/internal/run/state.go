@@ -147,22 +147,10 @@ func reportOwed(store journal.Store, l *project.Loaded) {
 	}
 }
 
-// handleMissingState applies `on_missing_state` if there is no state. It also warns about pending refreshes for resources
-// that are no longer declared.
+// handleMissingState applies `on_missing_state` if there is no state.
 func (r *run) handleMissingState(m *runState) *exit.Refusal {
 	l := r.l
 	m.factRecords = m.updateForNames(l, false)
-	for _, debt := range m.OrphanedRefreshes(l.Whole) {
-		if len(l.Facts.Unread) > 0 { // a resource may get this name once the facts are read
-			break
-		}
-		l.Report.Warnings = append(l.Report.Warnings, model.Problem{
-			Pos: model.Pos{File: l.Report.Manifest}, ID: debt.ID, Advice: model.Advice{
-				Message:    "the manifest no longer has this resource, but a refresh is owed to it",
-				Suggestion: "settle forget " + debt.ID + " drops it",
-			},
-		})
-	}
 	if m.isJournalLost {
 		r.scope.WarnNow(state.DescribeLostJournal(l.Report.State.Dir),
 			"bring it back, or refresh every subscriber once with --on-missing-state refresh")

@@ -1,0 +1,67 @@
+package run
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/shelltext"
+)
+
+// warnOfOrphanedRefreshes warns about pending refreshes for resources that are no longer declared. They are not passed on
+// to another subscriber, because a replaced resource looks like a renamed resource. --quiet prints each warning until an
+// apply has reported it, so that a timer sends one mail.
+func (r *run) warnOfOrphanedRefreshes() error {
+	l := r.l
+	if len(l.Facts.Unread) > 0 { // a resource may get such a name once the facts are read
+		return nil
+	}
+	var oldest []model.OwedRefresh // one for each subscriber
+	publishers := map[string][]string{}
+	for _, owed := range r.state.OrphanedRefreshes(l.Whole) {
+		if publishers[owed.ID] == nil {
+			oldest = append(oldest, owed)
+		}
+		publishers[owed.ID] = append(publishers[owed.ID], owed.By)
+	}
+	if len(oldest) == 0 {
+		return nil
+	}
+	var keys []string
+	announced := l.Store.ReadAnnounced()
+	for _, owed := range oldest {
+		key := owed.Since + " " + owed.ID
+		keys = append(keys, key)
+		l.Report.Warnings = append(l.Report.Warnings, model.Problem{
+			Pos: model.Pos{File: l.Report.Manifest}, ID: owed.ID, IsAlert: !slices.Contains(announced, key),
+			Advice: model.Advice{
+				Message:    "the manifest no longer has this resource, but a refresh is owed to it",
+				Suggestion: suggestDelivery(l.Whole, owed.ID, publishers[owed.ID]),
+			},
+		})
+	}
+	if r.state.locked == nil {
+		return nil
+	}
+	return r.state.locked.SaveAnnounced(keys)
+}
+
+// suggestDelivery returns advice on how to deliver or drop the refresh that publishers owe to the undeclared resource id.
+func suggestDelivery(whole *model.Manifest, id string, publishers []string) string {
+	var flags []string
+	for i := range whole.Resources {
+		if p := &whole.Resources[i]; slices.Contains(publishers, p.ID()) {
+			for _, subscriber := range p.Subscribers {
+				flags = append(flags, "--refresh "+shelltext.Quote(subscriber))
+			}
+		}
+	}
+	const most = 3
+	if flags = slices.Compact(slices.Sorted(slices.Values(flags))); len(flags) == 0 || len(flags) > most {
+		flags = []string{"--refresh and its new id"}
+	}
+	_, name, _ := strings.Cut(id, "#")
+	return fmt.Sprintf("if you renamed it, give it alias: %q, or apply once with %s; settle forget %s drops the old refresh",
+		name, strings.Join(flags, " or "), shelltext.Quote(id))
+}
