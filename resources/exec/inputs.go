@@ -121,6 +121,10 @@ type inputState struct {
 	command, environment string
 }
 
+// changedMark precedes the LastState of a command whose inputs changed while it ran. The command may have read either
+// content, so it runs again whatever the content is then.
+const changedMark = "!"
+
 // text returns the sums as the LastState of the resource.
 func (s *inputState) text() string {
 	return strings.Join([]string{s.files.Sum, s.command, s.environment}, " ")
@@ -175,7 +179,8 @@ func (s *inputState) warnChanged(before *inputState, err error) []string {
 // due returns why the command has to run, "" when everything is as it was at its last
 // success.
 func (i *inputs) due(now *inputState, ask model.Ask) string {
-	last := strings.Fields(ask.LastState)
+	sums, changedMeanwhile := strings.CutPrefix(ask.LastState, changedMark)
+	last := strings.Fields(sums)
 	switch {
 	case !i.HasState:
 		return "without state, inputs count as changed"
@@ -188,6 +193,8 @@ func (i *inputs) due(now *inputState, ask model.Ask) string {
 	var changes []string
 	if last[0] != now.files.Sum {
 		changes = now.files.describe(last[0])
+	} else if changedMeanwhile {
+		changes = []string{"its inputs changed during its last run"}
 	} else if ask.RemembersState && now.files.Reread {
 		now.files.Remember() // so that the next run need not read them again
 	}

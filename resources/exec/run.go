@@ -209,6 +209,9 @@ func (c *command) Run(ctx context.Context, stage model.Stage) (model.Effect, err
 		read.files.Remember()
 		effect.LastState = read.text()
 		now, err := c.inputs.read(ctx, cmd.Dir, creates, c.relevantTexts, false)
+		if now.files.Sum != read.files.Sum && (err == nil || ctx.Err() == nil) { // after an error, an input is gone
+			effect.LastState = changedMark + effect.LastState
+		}
 		effect.Warnings = append(effect.Warnings, now.warnChanged(&read, err)...)
 	}
 	if c.log != "true" {
