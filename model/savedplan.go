@@ -37,6 +37,11 @@ type SavedPlan struct {
 
 	Sources PlannedFiles `json:"sources,omitempty"` // keyed sums of About.Sources, by path as in Files
 
+	// These have keyed sums of the files under `inputs`, by the keyed sum of each path or pattern: as committed in git, and
+	// as in the work tree. They are empty without git.
+	CommittedInputs map[string]string `json:"committed_inputs,omitempty"`
+	PresentInputs   map[string]string `json:"present_inputs,omitempty"`
+
 	Facts PlannedFiles `json:"facts,omitempty"` // keyed sums of the declared facts that were read, by name
 
 	// Library has the keyed sums of Manifest.Library. It is nil only in the plans of releases before 0.5.

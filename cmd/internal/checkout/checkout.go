@@ -1,7 +1,7 @@
 // Package checkout inspects the git checkout that contains a manifest, and detects the checkout of a CI job.
 //
 // Packages project, remote and health use it to compare the checkout with the commit last applied to a host. Start reading
-// at [Read] and [Dir.Has].
+// at [Read] and [Dir.Has]. Saved plans and undo holds use [SumInputs] to detect edited inputs of commands.
 package checkout
 
 import (

@@ -3,6 +3,7 @@ package project
 import (
 	"context"
 	"os"
+	"slices"
 
 	"github.com/settle-cm/settle/cmd/internal/checkout"
 	"github.com/settle-cm/settle/model"
@@ -25,6 +26,18 @@ func (l *Loaded) FindCheckout(ctx context.Context) (found model.Checkout) {
 		found = l.ReadCheckout(ctx).Checkout
 	}
 	return found
+}
+
+// SumInputs returns the result of checkout.SumInputs for the manifest. Over ssh, it describes the controller's checkout.
+func (l *Loaded) SumInputs(ctx context.Context) map[string]checkout.InputSums {
+	hasInputs := func(r model.Resource) bool { return len(checkout.ListInputs(l.Whole, &r)) > 0 }
+	switch {
+	case !slices.ContainsFunc(l.Whole.Resources, hasInputs):
+		return nil
+	case l.Guest != nil:
+		return l.Guest.SumInputs()
+	}
+	return checkout.SumInputs(ctx, l.Whole)
 }
 
 // FindJob returns the CI job that is running the manifest, if any. Over ssh, that is the controller's job.

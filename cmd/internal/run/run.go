@@ -21,6 +21,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/settle-cm/settle/cmd/internal/checkout"
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/project"
@@ -62,8 +63,9 @@ type run struct {
 	began time.Time
 	end   exit.Ending
 
-	sources    model.PlannedFiles      // digests of the files that resources copy, for a saved plan
-	done       map[string]model.Result // results of earlier passes, by resource id
+	sources    model.PlannedFiles            // digests of the files that resources copy, for a saved plan
+	inputSums  map[string]checkout.InputSums // the same for the inputs of commands
+	done       map[string]model.Result       // results of earlier passes, by resource id
 	supervisor *supervisor.Supervisor
 	access     tested.Memory
 	visit      identity.Visit
@@ -142,7 +144,7 @@ func (r *run) open(ctx context.Context) bool {
 	if r.lookedAt[l] != r.state.journalPosition { // another apply ran since readFactsEarly cached the guard results
 		l.Guards.Forget()
 	}
-	r.sumSources()
+	r.sumSources(ctx)
 	l.Report.Warnings = append(l.Report.Warnings, resources.LoadOwedUnits(r.World(), r.Mode == mode.Plan)...)
 	l.Report.Warnings = append(l.Report.Warnings, resources.NoteLabels()...)
 	r.show.Inform(l.Manifest.PreMessage)
@@ -154,6 +156,9 @@ func (r *run) admit(ctx context.Context) *exit.Refusal {
 	r.began = time.Now()
 	r.Prune = r.Prune || r.PruneNow
 	if refused := r.checkSavedPlan(r.l, r.state); refused != nil {
+		return refused
+	}
+	if refused := r.checkCommittedInputs(ctx); refused != nil {
 		return refused
 	}
 	if r.saved != nil && r.hasUnfinishedUndo() {

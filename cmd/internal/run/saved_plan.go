@@ -2,6 +2,7 @@ package run
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"path/filepath"
 	"slices"
@@ -134,11 +135,12 @@ func sumFiles(l *project.Loaded, sum model.KeyedSum) model.PlannedFiles {
 // savesPlan reports whether the plan is kept for an apply: in a file, or for --confirm.
 func (j *Request) savesPlan() bool { return j.Out != "" || j.KeepPlan }
 
-// sumSources sums up the sources for a saved plan, before the checks read them. These need the key too.
-func (r *run) sumSources() {
+// sumSources sums up the sources and inputs for a saved plan, before the checks read them. These need the key too.
+func (r *run) sumSources(ctx context.Context) {
 	if !r.savesPlan() {
 		return
 	}
+	r.inputSums = r.l.SumInputs(ctx)
 	if sum := r.sum(true); sum != nil { // savePlan reports a failure
 		r.sources = argfiles.SumCopied(argfiles.ListCopied(r.l.Manifest, r.l.Redactor.Redact), sum)
 	}
@@ -161,6 +163,7 @@ func (r *run) savePlan() error {
 	saved.StateDir, saved.Key = l.Report.State.Dir, sum(model.SavedSchema)
 	saved.Facts, j.PlannedTerms = l.Facts.Sum(sum), j.sumTerms(sum)
 	argfiles.SumHeld(saved.Decisions, l.Manifest, sum)
+	r.bindInputs(&saved, sum)
 	saved.Removal = orderOf[j.PruneNow]
 	saved.Version, saved.Created, saved.Sources = l.Report.Version, l.Report.Started, r.sources
 	if j.made = &saved; j.Out == "" {

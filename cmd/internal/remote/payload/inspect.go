@@ -10,6 +10,7 @@ import (
 	"unicode"
 
 	"github.com/settle-cm/settle/cmd/internal/bounded"
+	"github.com/settle-cm/settle/cmd/internal/checkout"
 	"github.com/settle-cm/settle/cmd/internal/encrypted"
 	"github.com/settle-cm/settle/cmd/internal/encrypted/vault"
 	"github.com/settle-cm/settle/cmd/internal/project/argfiles"
@@ -55,6 +56,19 @@ type inspection struct {
 	sharing   sync.Once
 	whole     *wholeShare
 	redactors sync.Map // cache for Payload.Redactor
+
+	summing   sync.Once
+	inputSums map[string]checkout.InputSums
+}
+
+// sumInputs returns the cached result of checkout.SumInputs. The patterns come from this load and not from the host, so that
+// a host cannot query other files of the checkout.
+func (f *inspection) sumInputs(ctx context.Context) map[string]checkout.InputSums {
+	if f == nil || f.Manifest == nil {
+		return nil
+	}
+	f.summing.Do(func() { f.inputSums = checkout.SumInputs(ctx, f.Manifest) })
+	return f.inputSums
 }
 
 type openedFile struct {

@@ -292,6 +292,8 @@ func (p *Payload) prepare(ctx context.Context, h *hosts.Host, describe func(ansi
 			return wire.Answer{Question: q, HasCommit: p.checkout.HasChanges(ctx, q.Commit)}
 		case q.Edit:
 			return wire.Answer{Question: q, EditedFile: p.findEdit()}
+		case q.Inputs:
+			return wire.Answer{Question: q, InputSums: p.findInspection(h).sumInputs(ctx)}
 		}
 		return p.inspector.peers.answerHost(q, request, pack, p.findInspection(h))
 	}

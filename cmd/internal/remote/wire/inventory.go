@@ -3,6 +3,7 @@ package wire
 import (
 	"slices"
 
+	"github.com/settle-cm/settle/cmd/internal/checkout"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/model"
@@ -31,6 +32,7 @@ type Inventory struct {
 //   - Commit: whether the controller's checkout contains the commit
 //   - Mark: whether Hosts[0] is a different machine than the one with this fingerprint
 //   - Edit: a file with uncommitted changes
+//   - Inputs: the digests of the commands' inputs in the controller's checkout
 //   - none: the inventory's groups
 type Question struct {
 	Name   string   `json:"name"`
@@ -39,6 +41,7 @@ type Question struct {
 	Mark   string   `json:"mark,omitempty"` // see Machine.Mark
 	State  State    `json:"state,omitzero"` // with Mark: the state to read Answer.Names from
 	Edit   bool     `json:"edit,omitempty"`
+	Inputs bool     `json:"inputs,omitempty"`
 }
 
 // Answer is the answer to a Question.
@@ -51,6 +54,8 @@ type Answer struct {
 	IsElsewhere bool            `json:"elsewhere,omitempty"`
 	Names       []string        `json:"names,omitempty"` // see Machine.Names
 	EditedFile  string          `json:"edited_file,omitempty"`
+
+	InputSums map[string]checkout.InputSums `json:"input_sums,omitempty"`
 }
 
 // Open returns an inventory that calls ask for missing data, and caches the answers. It is not safe for concurrent use.

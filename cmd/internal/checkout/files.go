@@ -1,0 +1,101 @@
+package checkout
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/cmd/internal/git"
+)
+
+// file is a file or submodule of a checkout, with git's object ids for its content. An id is "" if the file does not exist
+// in that form.
+type file struct {
+	name        string // relative to the top of the checkout
+	isSubmodule bool
+
+	committed          string // in HEAD
+	tracked, untracked string // in the work tree; at most one is set
+}
+
+// fileSet has files by name.
+type fileSet map[string]*file
+
+func (s fileSet) add(name string) *file {
+	if s[name] == nil {
+		s[name] = &file{name: name}
+	}
+	return s[name]
+}
+
+// listFiles returns the files of the checkout at top that match one of the patterns and are not ignored, sorted by name.
+// It reads only modified and untracked files, because git has the ids of the others.
+func listFiles(ctx context.Context, top string, patterns []inputPattern) ([]*file, error) {
+	repository, all := git.In(top), fileSet{}
+	var err error
+	list := func(args ...string) []string {
+		out, failure := repository.Run(ctx, args...)
+		err = errors.Join(err, failure)
+		return strings.FieldsFunc(string(out), func(r rune) bool { return r == 0 })
+	}
+	for _, line := range list("ls-tree", "-r", "-z", "HEAD") { // MODE TYPE ID<tab>NAME
+		about, name, _ := strings.Cut(line, "\t")
+		f := all.add(name)
+		f.committed = about[strings.LastIndexByte(about, ' ')+1:]
+		f.isSubmodule = strings.Contains(about, " commit ")
+	}
+	for _, line := range list("ls-files", "-z", "--stage") { // MODE ID STAGE<tab>NAME
+		about, name, _ := strings.Cut(line, "\t")
+		_, about, _ = strings.Cut(about, " ")
+		all.add(name).tracked, _, _ = strings.Cut(about, " ")
+	}
+	var edited []*file
+	for _, name := range list("ls-files", "-z", "--modified", "--others", "--exclude-standard") {
+		edited = append(edited, all.add(name))
+	}
+	if err != nil {
+		return nil, err
+	}
+	isNoInput := func(f *file) bool {
+		return !slices.ContainsFunc(patterns, func(p inputPattern) bool { return p.matches(f) })
+	}
+	files := slices.DeleteFunc(slices.Collect(maps.Values(all)), isNoInput)
+	slices.SortFunc(files, func(a, b *file) int { return strings.Compare(a.name, b.name) })
+	return files, hashEdited(ctx, top, slices.DeleteFunc(edited, isNoInput))
+}
+
+// gitQuoting escapes a file name for use between double quotes in git's input.
+var gitQuoting = strings.NewReplacer(`\`, `\\`, `"`, `\"`, "\n", `\n`, "\r", `\r`)
+
+// hashEdited sets the ids of modified, deleted and untracked files from the work tree. git computes them, because it may
+// convert a file first, as for line endings or LFS.
+func hashEdited(ctx context.Context, top string, edited []*file) error {
+	var names strings.Builder
+	var ids []*string
+	for _, f := range edited {
+		id := &f.tracked
+		if f.tracked == "" {
+			id = &f.untracked
+		}
+		switch info, err := os.Stat(filepath.Join(top, f.name)); {
+		case err != nil:
+			*id = ""
+		case info.Mode().IsRegular():
+			names.WriteString(`"` + gitQuoting.Replace(f.name) + "\"\n")
+			ids = append(ids, id)
+		}
+	}
+	if len(ids) == 0 {
+		return nil
+	}
+	out, err := git.In(top).RunWithInput(ctx, names.String(), "hash-object", "--stdin-paths")
+	lines := strings.Fields(string(out))
+	for i := range min(len(ids), len(lines)) {
+		*ids[i] = lines[i]
+	}
+	return err
+}

@@ -1,0 +1,127 @@
+package checkout
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"fmt"
+	"maps"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/cmd/internal/git"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/providers/inputs"
+)
+
+// InputSums are digests of the names and contents of the files that one path or pattern under `inputs` matches.
+type InputSums struct {
+	Committed string `json:"committed"` // the files in HEAD
+	Tracked   string `json:"tracked"`   // the tracked files, with their uncommitted edits
+	Present   string `json:"present"`   // like Tracked, plus the untracked files that git does not ignore
+}
+
+// ListInputs returns the paths and patterns under `inputs` of r. They are relative to the directory of m, so that they are
+// the same in every checkout.
+func ListInputs(m *model.Manifest, r *model.Resource) (patterns []string) {
+	for _, read := range r.Footprint.Reads {
+		if read.By != model.ByInputs {
+			continue
+		}
+		if pattern, err := filepath.Rel(m.Dir, cmp.Or(read.Pattern, read.Path)); err == nil {
+			patterns = append(patterns, pattern)
+		}
+	}
+	return patterns
+}
+
+// SumInputs returns the digests for each result of ListInputs that is inside the checkout of m. It returns nil if git
+// cannot read a checkout there.
+func SumInputs(ctx context.Context, m *model.Manifest) map[string]InputSums {
+	top := git.FindTop(m.Dir)
+	if top == "" {
+		return nil
+	}
+	patterns := locateInputs(m, top)
+	if len(patterns) == 0 {
+		return nil
+	}
+	files, err := listFiles(ctx, top, slices.Collect(maps.Values(patterns)))
+	if err != nil {
+		return nil
+	}
+	sums := map[string]InputSums{}
+	for written, pattern := range patterns {
+		sums[written] = sumFiles(files, pattern)
+	}
+	return sums
+}
+
+// inputPattern is a path or pattern under `inputs`. base is its part without wildcards, relative to the top of the
+// checkout. rest is "" for a path.
+type inputPattern struct{ base, rest string }
+
+// locateInputs maps the results of ListInputs to their places in the checkout at top. It resolves symlinks before the
+// first wildcard, as reading the inputs does.
+func locateInputs(m *model.Manifest, top string) map[string]inputPattern {
+	patterns := map[string]inputPattern{}
+	for n := range m.Resources {
+		for _, written := range ListInputs(m, &m.Resources[n]) {
+			base, rest := written, ""
+			if at := strings.IndexAny(written, `*?[{\`); at >= 0 {
+				base, _ = path.Split(written[:at])
+				rest = written[len(base):]
+			}
+			if inside, err := filepath.Rel(top, git.Resolve(filepath.Join(m.Dir, base))); err == nil && filepath.IsLocal(inside) {
+				patterns[written] = inputPattern{inside, rest}
+			}
+		}
+	}
+	return patterns
+}
+
+// matches reports whether p matches the file or, for a submodule, may match a file in it.
+func (p inputPattern) matches(f *file) bool {
+	if f.isSubmodule && strings.HasPrefix(p.base+"/", f.name+"/") {
+		return true
+	}
+	if p.rest == "" {
+		return f.name == p.base
+	}
+	below, isBelow := strings.CutPrefix(f.name, p.base+"/")
+	if !isBelow && p.base != "." {
+		return false
+	}
+	return below == p.rest || inputs.Match(p.rest, below, f.isSubmodule) && !p.skipsHidden(below)
+}
+
+// skipsHidden reports whether name has a hidden element that only a leading wildcard of p matches. Such a file is no input.
+func (p inputPattern) skipsHidden(name string) bool {
+	for element := range strings.SplitSeq(name, "/") {
+		spellsDot := func(part string) bool { return strings.IndexAny(part, "*?") != 0 && inputs.Match(part, element, false) }
+		if strings.HasPrefix(element, ".") && !slices.ContainsFunc(strings.Split(p.rest, "/"), spellsDot) {
+			return true
+		}
+	}
+	return false
+}
+
+func sumFiles(files []*file, p inputPattern) InputSums {
+	files = slices.DeleteFunc(slices.Clone(files), func(f *file) bool { return !p.matches(f) })
+	sum := func(getID func(*file) string) string {
+		h := sha256.New()
+		for _, f := range files {
+			if id := getID(f); id != "" {
+				h.Write([]byte(id + " " + f.name + "\x00"))
+			}
+		}
+		return fmt.Sprintf("%x", h.Sum(nil))
+	}
+	return InputSums{
+		Committed: sum(func(f *file) string { return f.committed }),
+		Tracked:   sum(func(f *file) string { return f.tracked }),
+		Present:   sum(func(f *file) string { return cmp.Or(f.tracked, f.untracked) }),
+	}
+}

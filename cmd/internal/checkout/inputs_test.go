@@ -1,0 +1,63 @@
+package checkout_test
+
+import (
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/settle-cm/settle/cmd/internal/checkout"
+	"github.com/settle-cm/settle/model"
+)
+
+func TestWhichSumsOfInputsChange(t *testing.T) {
+	const (
+		commit = "; git add -A; git -c user.name=a -c user.email=a@example.org commit -qm a"
+		setup  = "git init -q; mkdir src deploy; echo '*.o' >.gitignore; touch src/a.c src/.hidden 'src/[id].c' deploy/x; ln -s src link"
+		module = "git init -q lib; (cd lib; touch a.c" + commit + ")"
+		all    = "committed tracked present"
+	)
+	for _, c := range []struct{ name, pattern, edit, want string }{
+		{"a commit", "src/**", "echo 1 >src/a.c" + commit, all},
+		{"an edit", "src/a.c", "echo 1 >src/a.c", "tracked present"},
+		{"a deletion", "src/*.c", "rm src/a.c", "tracked present"},
+		{"a rename", "**/*.c", "mv src/a.c src/b.c" + commit, all},
+		{"the first match", "db/*.sql", "mkdir db; touch db/1.sql" + commit, all},
+		{"a new time", "src/**", "touch -t 200001010000 src/a.c", ""},
+		{"an untracked file", "src/**", "touch 'src/new \"a\"\nb'", "present"},
+		{"an ignored file", "src/**", "touch src/a.o", ""},
+		{"another file", "src/*.c", "touch src/README src.c" + commit, ""},
+		{"a hidden file", "src/**", "echo 1 >src/.hidden" + commit, ""},
+		{"a hidden file that the pattern names", "src/**/.*", "echo 1 >src/.hidden" + commit, all},
+		{"a name that looks like a pattern", "src/[id].c", "echo 1 >'src/[id].c'" + commit, all},
+		{"a file behind a symlink", "link/*.c", "echo 1 >src/a.c" + commit, all},
+		{"a file in a submodule", "lib/a.c", module + commit, all},
+		{"a pattern that enters a submodule", "**/*.c", module + commit, all},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			t.Parallel()
+			top := t.TempDir()
+			reads := []model.ReadPath{{Path: filepath.Join(top, c.pattern), By: model.ByInputs}}
+			m := &model.Manifest{Dir: filepath.Join(top, "deploy"), Resources: []model.Resource{{Footprint: model.Footprint{Reads: reads}}}}
+			sumAfter := func(script string) checkout.InputSums {
+				cmd := exec.Command("sh", "-ec", script)
+				cmd.Dir = top
+				out, err := cmd.CombinedOutput()
+				sums, ok := checkout.SumInputs(t.Context(), m)["../"+c.pattern]
+				if err != nil || !ok {
+					t.Fatalf("no sums: %v: %s", err, out)
+				}
+				return sums
+			}
+			before := sumAfter(setup + commit)
+			after := sumAfter(c.edit)
+			for name, differs := range map[string]bool{
+				"committed": before.Committed != after.Committed, "tracked": before.Tracked != after.Tracked, "present": before.Present != after.Present,
+			} {
+				if differs != strings.Contains(c.want, name) {
+					t.Errorf("the sum %q differs: %v", name, differs)
+				}
+			}
+		})
+	}
+}
