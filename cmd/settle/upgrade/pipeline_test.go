@@ -18,12 +18,14 @@ func eachReleaseWithPipeline(t *testing.T, test func(s site)) {
 	})
 }
 
-func TestAnUndoneReleaseStaysHeld(t *testing.T) {
+func TestAnUndoneReleaseStaysHeldUntilItsInputChanges(t *testing.T) {
 	eachReleaseWithPipeline(t, func(s site) {
 		if out := s.run(1, "settle apply pipeline/held.yaml"); !strings.Contains(out, "held: exec#release") {
 			s.Errorf("the release is not held:\n%s", out)
 		}
 		s.wantOutput("cat pipeline/live", "good\n")
+		s.run(0, "echo good again >pipeline/source && settle apply pipeline/held.yaml")
+		s.wantOutput("cat pipeline/live", "good again\n")
 	})
 }
 

@@ -56,6 +56,9 @@ func (s *Supervisor) review(ctx context.Context, found *undo.Hold, all undo.Hold
 	outlook := s.planHeld(ctx, h)
 	h.isUnsure = outlook.Edits.IsUnknown && h.strict == nil
 	outlook.Holds = all
+	if stored.EndsByInputs() {
+		outlook.Inputs = s.sumInitialInputs(ctx)
+	}
 	if changes := h.listStrictlyHeld(ctx, outlook.Planned); changes != nil {
 		stored.Changes = changes
 		h.isInForce = true

@@ -82,15 +82,20 @@ func (s *Supervisor) reportHolds() {
 }
 
 // saveHolds stores the undo holds that have not ended, followed by added.
-func (s *Supervisor) saveHolds(added undo.Holds) error {
+func (s *Supervisor) saveHolds(ctx context.Context, added undo.Holds) error {
 	if hasJustUndone := s.run.Report().Undo != nil; s.run.Journal == nil || hasJustUndone { // the rollback already saved the holds
 		return nil
 	}
 	var kept undo.Holds
 	for _, h := range s.holds {
-		if hold := s.keep(h); hold != nil {
-			kept = append(kept, hold)
+		hold := s.keep(h)
+		if hold == nil {
+			continue
 		}
+		if hold.EndsByInputs() {
+			hold.KeepInputs(s.hashInputs(ctx))
+		}
+		kept = append(kept, hold)
 	}
 	return s.run.Journal.SaveHold(append(kept, added...).Encode())
 }

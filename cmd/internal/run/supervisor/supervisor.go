@@ -21,10 +21,12 @@ type Supervisor struct {
 	logins *lockout.Policy
 	judge  *verdict.Judge
 
-	digester     func() undo.Digester
-	holds        holdStates
-	refreshes    refreshLog
-	pruneBlocker pruneBlockerCache
+	mayUndoItself func() bool // caches hasUndoTrigger
+	digester      func() undo.Digester
+	holds         holdStates
+	inputs        initialInputs
+	refreshes     refreshLog
+	pruneBlocker  pruneBlockerCache
 }
 
 // New returns the Supervisor for a run whose state is open. Call Start next.
@@ -33,7 +35,9 @@ func New(run *scope.Run, logins *lockout.Policy) *Supervisor {
 		mayCreate := run.Journal != nil
 		return undo.NewDigester(journal.Key(run.State().Dir)(mayCreate))
 	})
-	return &Supervisor{run: run, logins: logins, digester: digester}
+	s := &Supervisor{run: run, logins: logins, digester: digester}
+	s.mayUndoItself = sync.OnceValue(s.hasUndoTrigger)
+	return s
 }
 
 // Start finishes interrupted rollbacks, and prepares this run's undo record, holds and health checks. After an error the
@@ -111,6 +115,9 @@ func (s *Supervisor) ConfirmAccess(ctx context.Context) bool { return s.logins.C
 // ssh login, BeforeChange has the host roll back should nobody be able to log in.
 func (s *Supervisor) BeforeChange(ctx context.Context, r *model.Resource, checked *model.Result) {
 	s.pruneBlocker.noteChange(r, checked)
+	if s.mayUndoItself() {
+		s.sumInitialInputs(ctx)
+	}
 	s.logins.Begin(ctx)
 	s.judge.Begin(ctx)
 	s.logins.Guard(ctx, checked)

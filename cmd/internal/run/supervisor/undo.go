@@ -98,6 +98,7 @@ func (s *Supervisor) rollBack(ctx context.Context, record *undo.Record, order un
 		RunID: s.run.Report().Run, State: s.run.State(), Journal: s.run.Journal, Logins: lockout.RuleOnUndo, Whole: s.run.FindWhole(),
 		Reversers: s.run.NewTable(redactor).Reversers, Redact: redactor.RedactPaths, WaitingRemovals: s.listWaitingRemovals(),
 		FollowsHold: len(s.holds) > 0 && !order.OnlyRefreshes,
+		HashInputs:  func() undo.TrackedInputs { return s.hashInputs(ctx) },
 	})
 	s.logins.AfterUndo(ctx, order, result.Report.Stayed)
 	for n := range result.Results {

@@ -29,7 +29,7 @@ func (s *Supervisor) VerifyAndUndo(ctx context.Context, walked scope.LastPass) e
 	}
 	s.reportIrreversible()
 	s.reportHolds()
-	unsaved := s.saveHolds(failures)
+	unsaved := s.saveHolds(ctx, failures)
 	err := s.acceptOrUndo(ctx, answers)
 	s.noteOwedRestarts()
 	s.logins.Finish(ctx)
@@ -77,6 +77,23 @@ func (s *Supervisor) acceptOrUndo(ctx context.Context, answers []verdict.Answer)
 		outcome = undo.VerdictPostponed
 	}
 	return s.run.Recorder.Seal(ctx, outcome, len(worse) == 0)
+}
+
+// hasUndoTrigger reports whether the manifest has something that can cause an automatic rollback: a health check, `access`,
+// or a resource with a built-in health check, such as a service.
+func (s *Supervisor) hasUndoTrigger() bool {
+	whole := s.run.Project.Whole
+	if s.run.Undo != model.UndoAuto {
+		return false
+	}
+	if whole.Access != nil || slices.ContainsFunc(whole.Checks, func(c model.Check) bool { return c.Undoes }) {
+		return true
+	}
+	hasBuiltinCheck := map[string]bool{}
+	for _, t := range s.run.Project.Types {
+		hasBuiltinCheck[t.Name] = t.ReadSigns != nil
+	}
+	return slices.ContainsFunc(whole.Resources, func(r model.Resource) bool { return r.Off == "" && hasBuiltinCheck[r.Type] })
 }
 
 // consequence is the consequence of a regressed health check.

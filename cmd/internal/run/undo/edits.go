@@ -13,7 +13,8 @@ type Edits struct {
 	// from settle 0.7.
 	IsUnknown bool
 
-	files projectFiles
+	files    projectFiles
+	digester Digester
 
 	before, now Digests
 	knownInputs map[string]bool // the set of Digest.Inputs in before
@@ -23,7 +24,7 @@ type Edits struct {
 
 // FindEdits compares the current manifest with the hold's digests.
 func (h *Hold) FindEdits(whole *model.Manifest, digester Digester) *Edits {
-	e := &Edits{before: h.Digests, knownInputs: map[string]bool{}, instances: digester.listInstances(whole)}
+	e := &Edits{digester: digester, before: h.Digests, knownInputs: map[string]bool{}, instances: digester.listInstances(whole)}
 	e.hasRoles = slices.ContainsFunc(whole.Resources, func(r model.Resource) bool { return r.Role != nil })
 	e.now = digester.digest(whole, h.Select(whole).ListIDs(), h.followsLockOut())
 	e.IsUnknown = h.Digests.Manifest.Values == "" && whole.Hash != h.Hash

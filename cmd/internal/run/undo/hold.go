@@ -27,6 +27,9 @@ type Hold struct {
 	// a mismatch proves nothing.
 	Undone map[string]string `json:"undone,omitempty"`
 	Cause  *Cause            `json:"cause,omitempty"`
+	// Inputs are the contents of the commands' inputs that do not end the hold: from before the rolled-back run's first
+	// change, and from the end of the latest run. The two differ if a command rewrites a tracked file, such as a lock file.
+	Inputs TrackedInputs `json:"tracked_inputs,omitempty"`
 
 	IsOfLockOut bool             `json:"is_of_lock_out,omitempty"`
 	IsOfAccess  bool             `json:"is_of_access,omitempty"` // the `access` login test found the lockout

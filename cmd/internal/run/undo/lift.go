@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/settle-cm/settle/cmd/internal/checkout"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -19,6 +20,7 @@ type ReviewInput struct {
 	Detection  LockOutDetection
 	Holds      Holds // all stored holds
 	Edits      *Edits
+	Inputs     map[string]checkout.InputSums // nil without git, or if no input can end the hold
 }
 
 // Review decides whether the current manifest and plan end the hold, and returns the reason as a message fragment. If the
@@ -44,6 +46,7 @@ var endRules = []func(*Hold, ReviewInput) string{
 	(*Hold).endByHeldChange,
 	(*Hold).endByCause,
 	(*Hold).endByConnectedEdit,
+	(*Hold).endByInput,
 	(*Hold).endLockOutByAnyEdit,
 }
 

@@ -30,6 +30,8 @@ type Options struct {
 	WaitingRemovals []string
 	// FollowsHold is set if an undo hold existed when the apply began.
 	FollowsHold bool
+	// HashInputs returns Hold.Inputs after the rollback. It is nil for `settle undo`.
+	HashInputs func() TrackedInputs
 }
 
 // Result is what a rollback did, or would do.
@@ -131,6 +133,9 @@ func (a *attempt) finish(report *model.UndoReport) error {
 	hold := holds[len(holds)-1]
 	if hold.Cause != nil && a.opts.Whole != nil {
 		hold.noteConnected(a.opts.Whole)
+	}
+	if hold.EndsByInputs() && a.opts.HashInputs != nil {
+		hold.Inputs = a.opts.HashInputs()
 	}
 	unsaved := a.opts.Journal.SaveHold(holds.Encode())
 	if unsaved == nil && !a.choice.order.OnlyRefreshes {

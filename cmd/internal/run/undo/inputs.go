@@ -1,0 +1,102 @@
+package undo
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/settle-cm/settle/cmd/internal/checkout"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/disk"
+)
+
+// In a pipeline of commands, the fix for a bad release is an edit of the code, and the manifest stays the same. So a hold
+// after a failed health check also ends when a git-tracked input changes. Untracked files never count, because a rebuilt
+// output may differ each time.
+
+// TrackedInputs maps each path or pattern under `inputs` to digests of its git-tracked files. Keys and digests are HMACs.
+type TrackedInputs map[string][]string
+
+// HashInputs converts results of checkout.SumInputs from several moments of a run.
+func (d Digester) HashInputs(moments ...map[string]checkout.InputSums) TrackedInputs {
+	hashed := TrackedInputs{}
+	for _, moment := range moments {
+		for pattern, sums := range moment {
+			key := d.hash(pattern)
+			hashed[key] = slices.Compact(append(hashed[key], d.hash(sums.Tracked)))
+		}
+	}
+	return hashed
+}
+
+// EndsByInputs reports whether an edited input can end the hold. That is safe only if the health check that caused the hold
+// also verifies the next attempt.
+func (h *Hold) EndsByInputs() bool { return h.Cause != nil && !h.IsOfFailure && !h.followsLockOut() }
+
+// KeepInputs adds the inputs at the end of a run to those that do not end the hold. Of the earlier digests it keeps only
+// the first, which a fresh checkout of the rolled-back commit has.
+func (h *Hold) KeepInputs(now TrackedInputs) {
+	kept := TrackedInputs{}
+	maps.Copy(kept, h.Inputs)
+	for key, digests := range now {
+		first := kept[key][:min(1, len(kept[key]))]
+		kept[key] = slices.Compact(slices.Concat(first, digests))
+	}
+	h.Inputs = kept
+}
+
+// endByInput ends the hold if a git-tracked input of one of listProducers has changed.
+func (h *Hold) endByInput(o ReviewInput) string {
+	if !h.EndsByInputs() || len(h.Inputs) == 0 {
+		return ""
+	}
+	hash := o.Edits.digester.hash
+	for _, r := range h.listProducers(o.Whole) {
+		for _, pattern := range checkout.ListInputs(o.Whole, r) {
+			before := h.Inputs[hash(pattern)]
+			now, isInGit := o.Inputs[pattern]
+			if isInGit && len(before) > 0 && !slices.Contains(before, hash(now.Tracked)) {
+				return "the input " + pattern + " of " + r.ID() + " has changed"
+			}
+		}
+	}
+	return ""
+}
+
+// listProducers returns the held commands, and the resources that they subscribe to or whose declared outputs they read,
+// also indirectly. A step that is only required, such as a linter, does not affect what is released.
+func (h *Hold) listProducers(whole *model.Manifest) (producers []*model.Resource) {
+	isUsed := map[int]bool{}
+	for _, n := range slices.Backward(whole.Order) {
+		r := &whole.Resources[n]
+		isHeldCommand := r.Type == "exec" && h.HasChange(r.ID())
+		if r.Off != "" || !isUsed[n] && !isHeldCommand {
+			continue
+		}
+		producers = append(producers, r)
+		for _, e := range r.Upstream {
+			if e.Refresh || readsOutput(r, e, &whole.Resources[e.On]) {
+				isUsed[e.On] = true
+			}
+		}
+	}
+	return producers
+}
+
+// readsOutput reports whether r reads a file that its dependency on declares. e.By is not enough, because `require`
+// replaces the implicit dependency.
+func readsOutput(r *model.Resource, e model.Edge, on *model.Resource) bool {
+	if e.By == model.ByInputs || e.By == model.BySource {
+		return true
+	}
+	if on.Footprint.Creates == nil {
+		return false
+	}
+	for _, path := range on.Footprint.Creates.List() {
+		for _, read := range r.Footprint.Reads {
+			if disk.IsWithin(read.Path, path) || read.Match != nil && read.Match(path, false) {
+				return true
+			}
+		}
+	}
+	return false
+}
