@@ -65,6 +65,8 @@ type Problem struct {
 	Note bool `json:"note,omitempty"` // a warning about something that may be meant: --strict lets it pass
 	// IsAlert says that --quiet prints the note too.
 	IsAlert bool `json:"alert,omitempty"`
+	// IsDetail limits a note to --verbose and the JSON report.
+	IsDetail bool `json:"detail,omitempty"`
 
 	Excerpt Excerpt `json:"-"` // zero when the line must not be shown
 	Values  string  `json:"-"` // that expressions put in at its place, which the advice may quote in part; "" after loading

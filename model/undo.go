@@ -127,6 +127,7 @@ type Return struct {
 	IsMixed     bool
 	IsAutomatic bool
 	IsForced    bool
+	HasFailed   bool // the resource failed or was killed in each attempt to change the object
 	// Paths has the snapshots of all whole paths that this rollback restores.
 	Paths map[string]Description
 }

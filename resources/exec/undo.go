@@ -166,6 +166,9 @@ func (w *world) restore(r model.Return) model.Spec {
 		key, value, _ := strings.Cut(string(variable), "=")
 		c.env = append(c.env, pair{key, value})
 	}
+	if r.HasFailed && r.Part != model.PartRefresh {
+		c.env = append(c.env, pair{"SETTLE_FAILED", "1"})
+	}
 	return undoStep{c, r.Part == model.PartRefresh}
 }
 

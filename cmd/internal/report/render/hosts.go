@@ -171,7 +171,7 @@ func (t *hostsText) listWarnings(r *runinfo.HostRun) []string {
 		return listQuietNotes(&r.Report, t.Options)
 	}
 	var texts []string
-	for _, w := range allWarnings(&r.Report) {
+	for _, w := range append(allWarnings(&r.Report), listDetails(&r.Report, t.Options)...) {
 		texts = append(texts, WarningText(w, t.Options))
 	}
 	return texts

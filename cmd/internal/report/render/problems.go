@@ -55,9 +55,9 @@ func WarningText(p model.Problem, o Options) string {
 }
 
 // allWarnings returns the warnings of the manifest, those of its resources, and the notes of
-// objects that are left behind.
+// objects that are left behind. It omits the notes that only --verbose shows.
 func allWarnings(r *model.Report) []model.Problem {
-	all := slices.Clone(r.Warnings)
+	all := slices.DeleteFunc(slices.Clone(r.Warnings), func(w model.Problem) bool { return w.IsDetail })
 	for i := range r.Resources {
 		all = append(all, r.Resources[i].Warnings...)
 	}
@@ -93,4 +93,14 @@ func cutExcerpt(before, after string) (string, string) {
 		after = string(a[:maxAfter-1]) + "…"
 	}
 	return before, after
+}
+
+// listDetails returns the notes that only --verbose shows, or nil without that flag.
+func listDetails(r *model.Report, o Options) (notes []model.Problem) {
+	for _, w := range r.Warnings {
+		if w.IsDetail && o.Verbose {
+			notes = append(notes, w)
+		}
+	}
+	return notes
 }

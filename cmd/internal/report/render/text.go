@@ -77,7 +77,7 @@ func (t *textReport) results(r *model.Report) {
 		t.line("%s not shown: -v shows all", model.CountNoun(diffs, "more diff"))
 	}
 	_, others := splitWarnings(r)
-	t.warnings(r, others)
+	t.warnings(r, append(others, listDetails(r, t.Options)...))
 	if t.Quiet {
 		for _, note := range listQuietNotes(r, t.Options) {
 			t.line("%s", note)

@@ -301,7 +301,12 @@ func describeAfterUndo(r *model.Report, c *model.CheckReport) string {
 func listStayed(r *model.Report) (lines []string) {
 	var reasons []string
 	byReason := map[string][]model.LeftBehind{}
+	seen := map[model.Stayed]bool{} // a record that covers several runs has a resource once for each
 	for _, s := range r.Undo.Stayed {
+		if seen[s] {
+			continue
+		}
+		seen[s] = true
 		if byReason[s.Reason] == nil {
 			reasons = append(reasons, s.Reason)
 		}

@@ -107,10 +107,15 @@ func (s *Supervisor) reportAfterUndo(answers []verdict.Answer) {
 	}
 }
 
-// reportIrreversible adds a note to a plan that lists the changes which could not be rolled back.
+// reportIrreversible adds notes to a plan about the changes that could not be rolled back.
 func (s *Supervisor) reportIrreversible() {
-	if s.run.IsPlan && s.run.NeedsReversal() {
-		notes := undo.NoteIrreversible(s.run.Walked.Manifest.Resources, s.run.Walked.Decisions, s.run.Redact)
-		s.run.Report().Warnings = append(s.run.Report().Warnings, notes...)
+	if !s.run.IsPlan || !s.run.NeedsReversal() {
+		return
 	}
+	report, resources, decisions := s.run.Report(), s.run.Walked.Manifest.Resources, s.run.Walked.Decisions
+	for _, note := range undo.NoteIrreversible(resources, decisions, s.run.Redact) {
+		note.IsDetail = !s.mayUndoItself()
+		report.Warnings = append(report.Warnings, note)
+	}
+	report.Warnings = append(report.Warnings, undo.NoteBlocked(resources, decisions)...)
 }

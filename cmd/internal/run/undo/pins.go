@@ -32,22 +32,28 @@ func (r *Record) findPins() map[string]string {
 			pinning = append(pinning, s.ID)
 		}
 	}
-	downstream := map[string][]string{}
-	for id, upstream := range r.edges {
-		for _, on := range upstream {
-			downstream[on] = append(downstream[on], id)
-		}
-	}
 	pins := map[string]string{}
 	maps.Copy(pins, r.laterPins)
-	spreadPins(pins, pinning, r.edges)
-	spreadPins(pins, pinning, downstream)
+	pinRelated(pins, pinning, r.edges)
 	for _, s := range r.listSteps() {
 		for _, id := range s.Pins {
 			pins[id] = cmp.Or(pins[id], s.ID)
 		}
 	}
 	return pins
+}
+
+// pinRelated adds the resources in pinning to pins, with all their dependencies and dependents. edges has the direct
+// dependencies by id.
+func pinRelated(pins map[string]string, pinning []string, edges map[string][]string) {
+	downstream := map[string][]string{}
+	for id, upstream := range edges {
+		for _, on := range upstream {
+			downstream[on] = append(downstream[on], id)
+		}
+	}
+	spreadPins(pins, pinning, edges)
+	spreadPins(pins, pinning, downstream)
 }
 
 // spreadPins adds to pins every resource that is reachable from pinning through edges. Existing entries are kept.

@@ -46,3 +46,46 @@ func predictIrreversible(r *model.Resource, planned *model.Result) string {
 	}
 	return explainIrreversible(r, planned)
 }
+
+// NoteBlocked returns a note if a planned command without `undo` would block the rollback of a command that has one. See
+// pins.go for the rule. Commands of roles are not named as the cause, because the manifest cannot give them `undo`.
+func NoteBlocked(resources []model.Resource, results []model.Result) []model.Problem {
+	var irreversible, reversible []string
+	for n := range results {
+		switch r, o := &resources[n], &results[n]; {
+		case r.Type != "exec" || !o.Pending || o.Reversal == nil:
+		case predictIrreversible(r, o) != "" && r.Role == nil:
+			irreversible = append(irreversible, o.ID)
+		case slices.ContainsFunc(o.Reversal.Subjects, func(s model.Subject) bool { return s.Part == model.Whole }):
+			reversible = append(reversible, o.ID)
+		}
+	}
+	if len(irreversible) == 0 || len(reversible) == 0 {
+		return nil
+	}
+	edges := map[string][]string{}
+	for n := range resources {
+		r := &resources[n]
+		for _, e := range r.Upstream {
+			if on := &resources[e.On]; !r.Removal && !on.Removal {
+				edges[r.ID()] = append(edges[r.ID()], on.ID())
+			}
+		}
+	}
+	blocking := selectRelated(irreversible, reversible, edges)
+	if len(blocking) == 0 {
+		return nil
+	}
+	blocked := selectRelated(reversible, blocking, edges)
+	return []model.Problem{{Note: true, Advice: model.Advice{
+		Message:    "the undo of " + model.ListPaths(blocked) + " would not run, because there is no undo for " + model.ListPaths(blocking),
+		Suggestion: "give a build or a test undo: skip",
+	}}}
+}
+
+// selectRelated returns the ids that are direct or indirect dependencies or dependents of one of others.
+func selectRelated(ids, others []string, edges map[string][]string) []string {
+	related := map[string]string{}
+	pinRelated(related, others, edges)
+	return slices.DeleteFunc(slices.Clone(ids), func(id string) bool { return related[id] == "" })
+}

@@ -21,11 +21,13 @@ func (c *choice) newManifest(nodes []node, creations []*model.Creation) *model.M
 		if it.runsProgram() {
 			subject.HasSecret = r.Sensitive
 		}
+		hasFailed := false
 		if owners := c.owners[node.item]; len(owners) > 0 {
 			r.Pos, r.Instances = owners[0].Pos, owners[0].Instances
+			hasFailed = !slices.ContainsFunc(owners, func(s *step) bool { return s.outcome == outcomeChanged })
 		}
 		r.Spec = c.reversers[it.Reverser].Return(model.Return{
-			ID: it.ID, Subject: subject, Former: it.Former, Dir: c.record.log.dir, Paths: paths,
+			ID: it.ID, Subject: subject, Former: it.Former, Dir: c.record.log.dir, Paths: paths, HasFailed: hasFailed,
 			Proofs:    proofs[model.CreationKey{Object: it.Object, Part: it.Part}],
 			IsForeign: c.drifted[node.item], IsMixed: it.isModifiedByOthers, IsAutomatic: c.order.IsAutomatic, IsForced: c.order.Force,
 		})
