@@ -32,6 +32,7 @@ func (l *loaded) takeOutFacts() {
 	m.Order = nil
 	for _, n := range order {
 		r := &all[n]
+		l.noteEarlyFact(all, r)
 		inheritFromFacts(all, index, r)
 		if needed[n] {
 			l.facts = append(l.facts, l.describeFact(all, r))
@@ -148,4 +149,25 @@ func (l *loaded) listWaiting() (list []render.Waiting) {
 		list = append(list, render.Waiting{Ref: l.entries.Resources[p.Resource].Ref, Path: p.Path})
 	}
 	return list
+}
+
+// noteEarlyFact adds a note if r is a fact from a file that requires a command with `unchanged: true`, and is not `late`.
+// The fact would get the value that the command wrote in the previous run.
+func (l *loaded) noteEarlyFact(all []model.Resource, r *model.Resource) {
+	reader, isFact := r.Spec.(interface{ IsLate() bool })
+	if !isFact || reader.IsLate() {
+		return
+	}
+	if isCommand := r.Spec.About().Guarded; isCommand {
+		return
+	}
+	for _, e := range r.Upstream {
+		if on := &all[e.On]; on.Off == "" && on.Spec.About().Check {
+			l.sink.Note(model.Problem{Pos: r.Pos, ID: r.ID(), Advice: model.Advice{
+				Message:    "its file is read before " + on.ID() + " runs, because that command has unchanged: true",
+				Suggestion: "give the fact late: true",
+			}})
+			return
+		}
+	}
 }

@@ -62,7 +62,7 @@ func checkSourceOfFact(b *model.Body) {
 	case !b.Has("command") && !b.Has("file"):
 		b.Refuse("", "a fact needs command or file", "")
 	}
-	for _, rule := range [][2]string{{"user timeout provider shell cwd environment returns late prune", "command"}, {"generate", "file"}, {"owner group mode", "generate"}} {
+	for _, rule := range [][2]string{{"user timeout provider shell cwd environment returns prune", "command"}, {"generate", "file"}, {"owner group mode", "generate"}} {
 		for _, property := range strings.Fields(rule[0]) {
 			if b.Has(property) && !b.Has(rule[1]) && (b.Has("command") || b.Has("file")) {
 				b.Refuse(property, property+" is for a fact with "+rule[1], "drop it")
@@ -82,6 +82,9 @@ func (d *decoder) decodeFact(b *model.Body) model.Spec {
 			if b.Has(property) && b.Text(property) != "text" && !b.Bool(property) {
 				b.Refuse(property, "a generated value is a secret string that is never missing", "drop "+property)
 			}
+		}
+		if b.Has("late") {
+			b.Refuse("late", "late is not for a fact with generate", "drop it")
 		}
 		b.Values["keep"] = model.Value{Pos: b.Pos, Text: "true", Bool: true}
 	}

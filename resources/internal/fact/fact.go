@@ -36,9 +36,9 @@ func (o *Options) Decode(b *model.Body) model.Spec {
 		b.ReadPath(path)
 	}
 	if b.Text("format") == "stat" {
-		return &reader{read: func(context.Context) model.Reading { return readStat(path) }}
+		return &reader{read: func(context.Context) model.Reading { return readStat(path) }, isLate: b.Bool("late")}
 	}
-	return &reader{read: func(context.Context) model.Reading { return o.readFile(path) }}
+	return &reader{read: func(context.Context) model.Reading { return o.readFile(path) }, isLate: b.Bool("late")}
 }
 
 // reader is a read-only fact. Its Check method is never called.
