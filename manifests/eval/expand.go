@@ -176,6 +176,9 @@ func (e *Env) warnDoubleBraces(f Frame, text string, at func(offset int) *yaml.N
 	}
 }
 
+// regexpCost is the cost of searching a byte with a regular expression, in budget.TextBytes.
+const regexpCost = 12
+
 // admitSearch reports whether the text at a node is still to be searched, and spends the budget
 // for that. for_each gives one text to many resources.
 func (e *Env) admitSearch(f Frame, n *yaml.Node, text string) bool {
@@ -184,8 +187,7 @@ func (e *Env) admitSearch(f Frame, n *yaml.Node, text string) bool {
 		return false
 	}
 	e.searched = entry.Put(e.searched, key, true)
-	const readings = 12 // a regular expression takes as long
-	return e.sink.Spend(key.Pos, budget.TextBytes, readings*len(text))
+	return e.sink.Spend(key.Pos, budget.TextBytes, regexpCost*len(text))
 }
 
 // warnShortForm warns of ${port} where var.port is declared. at returns the node at an offset of the text.

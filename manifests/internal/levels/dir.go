@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"iter"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"gopkg.in/yaml.v3"
@@ -101,6 +102,7 @@ func (d *Dir) Check(check func(file outside.File, abs, level string)) {
 		d.Refuse(d.at, fmt.Sprintf("read %q: %v", d.show, model.WithoutPath(err)), "name a directory with a file for each level")
 	}
 	for _, name := range names {
+		d.noteOtherFormat(name, names)
 		if !d.read[name] && !strings.HasPrefix(filepath.Base(name), ".") { // editors create hidden symlinks as lock files
 			d.checkFile(name, check)
 		}
@@ -140,6 +142,25 @@ func (d *Dir) noteOutsideEnums(name string) {
 	level, isYAML := strings.CutSuffix(strings.TrimSuffix(name, outside.EncryptedExtension), ".yaml")
 	if _, isRead := d.VarsFrom[path]; isYAML && !isRead && d.Hierarchy.isOutsideEnums(level) {
 		d.Sink.Note(d.Problem(d.at, "no value of the enum selects "+parse.Quote(path), d.Hierarchy.suggestEnums()))
+	}
+}
+
+// noteOtherFormat adds a note for LEVEL.env, LEVEL.json and .env.LEVEL. --var-file reads these formats, but a level does
+// not. If LEVEL.yaml exists too, the file probably has another purpose.
+func (d *Dir) noteOtherFormat(name string, all []string) {
+	folder, base := filepath.Split(name)
+	level, isDotenv := strings.CutPrefix(base, ".env.")
+	if ext := filepath.Ext(base); ext == ".env" || ext == ".json" {
+		level = strings.TrimSuffix(base, ext)
+	} else if !isDotenv {
+		return
+	}
+	level, path := folder+level, filepath.Join(d.show, name)
+	if _, isRead := d.VarsFrom[path]; isRead || level == folder || slices.Contains(all, level+".yaml") {
+		return
+	}
+	if d.Hierarchy.mayHold(level) && !d.Hierarchy.isOutsideEnums(level) {
+		d.Sink.Note(d.Problem(d.at, parse.Quote(path)+" is not read", "write its values as YAML in "+level+".yaml, or move it to another directory"))
 	}
 }
 

@@ -1,0 +1,32 @@
+package expressions_test
+
+import (
+	"testing"
+
+	"github.com/settle-cm/settle/manifests/internal/expressions"
+)
+
+func TestFindUnsetInScript(t *testing.T) {
+	names := expressions.Names{IsDeclared: func(name string) bool { return name == "old" }}
+	for script, want := range map[string]bool{
+		`rm -rf rel/${old} ${old}`:             true,
+		`echo "it's ${old}, isn't it"`:         true,
+		"# don't keep it\nrm ${old} 'a'":       true,
+		`clean --old=${old}`:                   true,
+		`bold=1; rm ${old}`:                    true,
+		`for f in old; do rm ${old}; done`:     true,
+		`rm ${other}`:                          false,
+		`rm ${old:?} ${old:-1}`:                false,
+		`echo '${old}' \${old} "\${old}"`:      false,
+		`true # ${old}`:                        false,
+		`old=$(cat a); rm ${old}`:              false,
+		`export old=1; rm ${old}`:              false,
+		`: ${old:=1}; rm ${old}`:               false,
+		`for old in a b; do rm ${old}; done`:   false,
+		`read -r new old <versions; rm ${old}`: false,
+	} {
+		if got := names.FindUnsetInScript(script, false); (len(got) == 1) != want {
+			t.Errorf("%s: found %q", script, got)
+		}
+	}
+}
