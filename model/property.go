@@ -42,7 +42,7 @@ const (
 	PathList                 // a colon-separated Line or a list of Lines
 	CommandLine              // a text, or a list: the exact words
 	CommandLines             // a text or a list of texts, each a command
-	Codes                    // a list of exit codes
+	Codes                    // an exit code or a list of them
 	CodesOrTrue              // true, or a list of exit codes
 	Environment              // a list of KEY=VALUE or a map
 	Refs                     // a reference or a list of them
@@ -66,7 +66,7 @@ var kindWords = [...]string{
 	Text: "a text", Line: "one line of text", Bool: "true or false", Int: "an integer", Count: "an integer of at least 1",
 	Duration: "a duration such as 90s, 5m or 1d", Choice: "one of a few words", Lines: "a line of text or a list of them",
 	PathList: "directories: one text with colons or a list", CommandLine: "a command or the list of its words",
-	CommandLines: "a command or a list of commands", Codes: "a list of exit codes", CodesOrTrue: "true or a list of exit codes",
+	CommandLines: "a command or a list of commands", Codes: "an exit code or a list of exit codes", CodesOrTrue: "true or a list of exit codes",
 	Environment: "a list of KEY=VALUE or a map", Refs: "a reference (type#name) or a list of them",
 	TextMap: "a map of texts", AnyValue: "any value",
 	Entries: "a list of entries", Includes: "a file, or a list of files", Settings: "a map from types to properties", Vars: "a map of variables",

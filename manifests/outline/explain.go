@@ -15,7 +15,9 @@ func (w walker) explainSeveralKeys(n, first, value *yaml.Node) {
 	v := w.types.ByName[first.Value]
 	lacksValue := v != nil && parse.IsNull(value)
 	unknown, types := w.countOthers(n, first, v)
-	switch {
+	switch named := parse.Lookup(n, "type"); {
+	case !lacksValue && named != nil && w.types.ByName[named.Value] != nil:
+		w.refuse(n, "the type is the key of an entry, not a property", fmt.Sprintf(`write "- %s: [NAME: {PROPERTY: VALUE}]"`, named.Value))
 	case lacksValue && unknown == 0:
 		w.refuse(first, fmt.Sprintf("the properties stand at the same indent as %q", first.Value),
 			fmt.Sprintf("indent the lines below %q by two", first.Value+":"))

@@ -105,7 +105,11 @@ func (x *names) find(link entry.Link, property string, opts Options, sink *entry
 	}
 	n, ok := x.indexes[ref]
 	if !ok && !x.in.Unread[ref] && !opts.Partial && !x.in.Incomplete[ref.Type] {
-		refuse("no resource "+ref.String(), cmp.Or(x.suggestName(link.Text, ref.Name), "declare it, or drop the reference"))
+		advice := "declare it, or drop the reference"
+		if property == "subscribe" && from.Type == "exec" && ref.Type == "file" {
+			advice = "declare it with its content; if settle does not write the file, name its path under inputs, without subscribe and refreshonly"
+		}
+		refuse("no resource "+ref.String(), cmp.Or(x.suggestName(link.Text, ref.Name), advice))
 	}
 	return n, ok
 }

@@ -197,7 +197,9 @@ var kindSchemas = map[model.Kind]func() object{
 	model.CommandLine: func() object {
 		return object{"anyOf": list(ref("command"), object{"type": "array", "items": ref("text"), "minItems": 1})}
 	},
-	model.Codes: func() object { return orExpression(object{"type": "array", "items": ref("code"), "minItems": 1}) },
+	model.Codes: func() object {
+		return object{"anyOf": list(ref("code"), object{"type": "array", "items": ref("code"), "minItems": 1}, ref("value"))}
+	},
 	model.CodesOrTrue: func() object {
 		return object{"anyOf": list(object{"type": "boolean"}, object{"type": "array", "items": ref("code"), "minItems": 1}, ref("value"))}
 	},

@@ -44,7 +44,7 @@ func (r Reader) readTexts(n *yaml.Node, kind model.Kind) (model.Value, bool) {
 	return v, all
 }
 
-// readCodes reads a list of exit codes, or for CodesOrTrue a bool. false takes
+// readCodes reads a list of exit codes, for Codes also a single code, or for CodesOrTrue a bool. false takes
 // back a default.
 func readCodes(r Reader, p *model.Property, n *yaml.Node) (model.Value, bool) {
 	v, want := r.ValueAt(n), p.Kind.String()
@@ -53,7 +53,11 @@ func readCodes(r Reader, p *model.Property, n *yaml.Node) (model.Value, bool) {
 	case p.Kind == model.CodesOrTrue && isBool:
 		v.Bool = n.Value == "true"
 		return v, true
-	case n.Kind == yaml.ScalarNode && decimal().MatchString(n.Value):
+	case p.Kind == model.Codes && n.Kind == yaml.ScalarNode && decimal().MatchString(n.Value):
+		code, ok := r.readCode(n)
+		v.Shape, v.Text, v.Items = model.List, "", []model.Value{code}
+		return v, ok
+	case n.Kind == yaml.ScalarNode && decimal().MatchString(n.Value): // unchanged: 1 may be meant as true
 		return r.RefuseForm(n, want, "write ["+n.Value+"]")
 	case n.Kind != yaml.SequenceNode:
 		return r.RefuseForm(n, want, "")

@@ -110,7 +110,7 @@ func explainUnread(w word) string {
 	case single >= 0:
 		return "is passed on as it stands: no shell reads the " + w.bare[single:single+1]
 	case strings.ContainsAny(w.bare, "*?") || strings.LastIndexByte(inBrackets, ']') > 0:
-		return "matches no files: it is passed on as it stands"
+		return "is not expanded: it is passed on as it stands"
 	}
 	return ""
 }

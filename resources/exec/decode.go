@@ -259,7 +259,7 @@ func (c *command) warnOfMistakes(b *model.Body) {
 			warnOfExpansion(b, "environment", p.Value)
 		}
 	}
-	guarded := b.Has("creates") || b.Has("onlyif") || b.Has("unless")
+	guarded := b.Has("onlyif") || b.Has("unless")
 	if b.Has("subscribe") && guarded && !b.Has("on_refresh") {
 		b.Warn("subscribe", "a refresh runs the command whatever creates and guards say",
 			"write on_refresh: run if that is meant, on_refresh: check if they should decide")
@@ -332,7 +332,7 @@ func warnOfExpansion(b *model.Body, property string, v model.Value) {
 	case hasVariable(written):
 		b.WarnAt(v.Pos, property, "$ is not expanded here", "write ${env.NAME}") // the text may be a secret
 	case hasGlob(written) && property != "inputs" && (property != "environment" || filepath.IsAbs(v.Text)):
-		b.WarnAt(v.Pos, property, fmt.Sprintf("%q matches no files here: it is taken as it stands", v.Text), "write the names out")
+		b.WarnAt(v.Pos, property, fmt.Sprintf("%q is not expanded here: it is taken as it stands", v.Text), "write the names out")
 	}
 }
 
