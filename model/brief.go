@@ -19,6 +19,9 @@ type Brief struct {
 	Defaults []string     `json:"defaults,omitempty"`
 	IsKnown  bool         `json:"known,omitempty"`
 
+	Surroundings Surroundings `json:"surroundings,omitzero"` // copied from About
+	Parent       string       `json:"parent,omitempty"`      // the outermost new parent directory of a file, as the manifest writes its path
+
 	Diff   string `json:"diff,omitempty"`   // a shorter diff, or ""
 	Alters bool   `json:"alters,omitempty"` // the change also modifies or removes other existing objects
 
@@ -28,4 +31,12 @@ type Brief struct {
 	// These replace the full reason if a plan cannot check the resource until earlier resources have run.
 	Reason string `json:"reason,omitempty"` // names only the first of those resources
 	Error  string `json:"error,omitempty"`  // the Check error; "" if it only lacks a program, or an object that they create
+}
+
+// Surroundings are the `cwd`, `user` and `environment` of a command as the manifest declares them. A field is "" if its
+// property is not set.
+type Surroundings struct {
+	Cwd       string `json:"cwd,omitempty"`
+	User      string `json:"user,omitempty"`
+	Variables string `json:"variables,omitempty"` // only the names, separated by commas, because a value may be a secret
 }

@@ -297,6 +297,8 @@ type About struct {
 	// independent resource after other independent ones.
 	Independent bool
 
+	Surroundings Surroundings // of a command
+
 	Stays bool     // of a step of Type.Remove: it keeps the object, whatever runs before
 	Paths []string // of such a step: where its object lies, unless that is a path itself
 }

@@ -89,7 +89,8 @@ func (rows AccessRows) Redact(redact func(string) string) {
 }
 
 func (b *Brief) redact(redact func(string) string) {
-	redactTexts(redact, &b.Diff, &b.Reason, &b.Error)
+	redactTexts(redact, &b.Diff, &b.Reason, &b.Error, &b.Parent)
+	redactTexts(redact, &b.Surroundings.Cwd, &b.Surroundings.User, &b.Surroundings.Variables)
 	b.Role.Given = slices.Clone(b.Role.Given) // the slice is shared with the role instance
 	for i := range b.Role.Given {
 		redactTexts(redact, &b.Role.Given[i].Value)

@@ -87,6 +87,7 @@ func NewResourceReport(r *Resource, result *Result, redact func(string) string) 
 	}
 	report.Brief = result.Brief
 	report.Brief.Defaults = r.Defaults
+	report.Brief.Surroundings = about.Surroundings
 	report.Brief.IsKnown = r.IsKnown
 	if r.Role != nil && result.Status != Stable {
 		report.Brief.Role = *r.Role

@@ -169,8 +169,6 @@ func doubt(t *Task, d *model.Decision, o *model.Result) {
 		follow(o, t.Upstream, model.DescribeFollower(o.Reason, t.Upstream))
 	case d.Hedged && d.Action == model.ActionCreate && !d.MayChange && len(d.Guards) == 0: // creation is certain; only the details are unknown
 		follow(o, t.Upstream, reason)
-	case d.Act && len(d.Guards) > 0 && !d.Hedged && t.Resource.Spec.About().Guarded && o.Reason != "":
-		dependOn(o, t.Upstream, reason+"; "+o.Reason)
 	default:
 		dependOn(o, t.Upstream, reason)
 	}
@@ -197,7 +195,7 @@ func await(t *Task, d *model.Decision, o *model.Result, err error) {
 			o.Brief.Error = words
 		}
 	case len(d.Guards) > 0:
-		dependOn(o, maker, fmt.Sprintf("depends on %s after %s runs; %s", d.Guards[len(d.Guards)-1].Property, maker, err))
+		dependOn(o, maker, describeRecheck(err.Error(), maker))
 	case len(d.Unread) > 0:
 		dependOn(o, maker, fmt.Sprintf("%s not read; %s", strings.Join(d.Unread, " and "), err))
 	default:
@@ -225,13 +223,18 @@ func describeDoubt(t *Task, d *model.Decision, reason string) string {
 	case d.Hedged:
 		return reason
 	case dependsOnRead(t, d):
-		return fmt.Sprintf("depends on %s after %s runs", d.Read[len(d.Read)-1], t.Upstream)
+		return describeRecheck(reason, t.Upstream)
 	case !d.Act:
 		return describeCondition(t, d)
 	case d.MayChange:
 		return reason + "; known after " + t.Upstream
 	}
 	return ""
+}
+
+// describeRecheck adds to the present reason that the apply decides only after resource id has run.
+func describeRecheck(reason, id string) string {
+	return strings.TrimPrefix(reason+"; checked again after "+id, "; ")
 }
 
 // dependsOnRead reports whether a value that Check read, such as a guard or `creates`, decides if the resource runs.

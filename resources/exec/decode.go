@@ -166,9 +166,12 @@ func (c *command) decodeSurroundings(b *model.Body) {
 	} else if c.user == "" {
 		c.cwd = b.Dir
 	}
+	var names []string
 	for _, p := range b.Values["environment"].Pairs {
 		c.env = append(c.env, pair{p.Key, p.Value.Text})
+		names = append(names, p.Key)
 	}
+	c.surroundings = model.Surroundings{Cwd: b.Text("cwd"), User: c.user, Variables: strings.Join(names, ", ")}
 	for _, v := range b.Each("path") {
 		dirs := []string{v.Text}
 		if b.Values["path"].Shape == model.Scalar {

@@ -67,6 +67,8 @@ type command struct {
 	reboots    bool
 	undo       *undoing // nil without the property
 
+	surroundings model.Surroundings
+
 	registers, acceptsAny bool // of a fact: its value is the whole result, and every exit code gives one
 
 	ofOtherType bool // it is only the guards of another type, which has no property provider: shell

@@ -317,6 +317,7 @@ func (c *command) About() model.About {
 		Reboots:   c.reboots,
 		Journaled: true, // so that a later run finds its process
 	}
+	about.Surroundings = c.surroundings
 	about.Unconditional = len(c.guards.Commands)+len(c.guards.Creates)+len(c.inputs.patterns) == 0
 	if !slices.Equal(c.returns, []int{0}) { // the reader knows that 0 means success
 		about.Expects = "expected " + joinCodes(c.returns)

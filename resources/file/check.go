@@ -89,6 +89,7 @@ func (f *file) Check(ctx context.Context, ask model.Ask) (model.Decision, error)
 		d.ShownDiff = strings.NewReplacer(s.detailed...).Replace(d.Diff)
 	}
 	d.Causes, d.Leaves, d.Notes = append(s.causes.found, s.initial...), s.leaves, s.notes
+	d.Brief.Parent = s.parent
 	if ask.Preview && s.action == model.ActionCreate {
 		d.Obstacles = f.addMissingDirectory(ask, d.Obstacles)
 	}
@@ -130,6 +131,7 @@ type summary struct {
 	notes     []string
 	obstacles []error
 	initial   []model.Cause // the attributes of a new entry
+	parent    string        // see model.Brief.Parent
 	leaves    []model.Outcome
 	losses    losses
 	diff      strings.Builder

@@ -116,7 +116,7 @@ func (f *file) decodePath(b *model.Body) {
 	case property == "" && !filepath.IsAbs(v.Text):
 		b.Refuse("", fmt.Sprintf("the name %q is not an absolute path", v.Text), "set path, which may be relative to the manifest's directory")
 	default:
-		f.path = path
+		f.path, f.pathText = path, v.Text
 		if f.path == filepath.Dir(f.path) {
 			b.Refuse(property, f.path+" is not for a resource to change", "")
 		}

@@ -110,6 +110,7 @@ type file struct {
 	pos         model.Pos
 	base        model.Base
 	path        string // absolute
+	pathText    string // path as the manifest writes it
 	kind        disk.Kind
 	content     *string           // nil: not declared
 	source      string            // absolute; "": not declared

@@ -37,6 +37,10 @@ func (f *file) addParents(s *summary, c *comparison, isPlan bool) {
 		}
 		s.initial = append(s.initial, model.Cause{Kind: model.CauseInitial, Object: model.PathObject(c.path), Property: propParent, To: dir})
 	}
+	if len(dirs) > 0 && s.parent == "" {
+		up, _ := filepath.Rel(f.path, dirs[0]) // cannot fail for two absolute paths
+		s.parent = filepath.Join(f.pathText, up)
+	}
 	if len(dirs) > 0 && !f.sameParents {
 		s.notes = append(s.notes, f.noteParentsOfRoot(c.ahead, dirs, isPlan)...)
 	}

@@ -248,6 +248,9 @@ func (r *run) collect(ctx context.Context) {
 	report.LeftBehind, err = r.last.Finish(ctx, r.results)
 	r.err = cmp.Or(r.err, err, r.warnOfOrphanedRefreshes())
 	report.Warnings = append(report.Warnings, r.last.Notes...)
+	if r.Mode == mode.Plan {
+		report.Warnings = append(report.Warnings, noteMissingDirs(r.last.Schedule.Manifest, r.last.Decisions)...)
+	}
 }
 
 // report completes the report and sets r.end to how the run ended.

@@ -3,7 +3,9 @@ package render
 import (
 	"cmp"
 	"slices"
+	"strings"
 
+	"github.com/settle-cm/settle/cmd/internal/report/escape"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -31,4 +33,28 @@ var searchPath = model.Pattern(` not found in /[^\s:;]*(:[^\s:;]+)+`)
 // withoutSearchPath replaces the long directory list in a "not found in" error with "PATH".
 func withoutSearchPath(text string) string {
 	return searchPath().ReplaceAllString(text, " not found in PATH")
+}
+
+// describeSurroundings returns one escaped line with the declared directory, user and variable names of a command, or "".
+func describeSurroundings(o *model.ResourceReport) string {
+	var phrases []string
+	s := o.Brief.Surroundings
+	for _, field := range []struct{ name, value string }{{"cwd", s.Cwd}, {"user", s.User}, {"environment", s.Variables}} {
+		if field.value != "" {
+			phrases = append(phrases, field.name+": "+field.value)
+		}
+	}
+	return escape.Text(strings.Join(phrases, phraseEnd))
+}
+
+// describeInitial is like model.DescribeInitial, but names only the outermost new parent directory of a file.
+func describeInitial(o *model.ResourceReport) string {
+	isParent := func(c model.Cause) bool { return o.Type == "file" && c.Property == "parent" }
+	at := slices.IndexFunc(o.Causes, isParent)
+	if at < 0 {
+		return model.DescribeInitial(o.Causes)
+	}
+	outermost := o.Causes[at]
+	outermost.To = cmp.Or(o.Brief.Parent, outermost.To) // a stored report has no Brief
+	return model.DescribeInitial(append(slices.DeleteFunc(slices.Clone(o.Causes), isParent), outermost))
 }

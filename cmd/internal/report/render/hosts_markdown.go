@@ -153,7 +153,7 @@ func listChangeParts(r *runinfo.HostRun) (parts []markdownPart) {
 
 func listWarningParts(r *runinfo.HostRun) (parts []markdownPart) {
 	for _, w := range allWarnings(&r.Report) {
-		parts = append(parts, markdownPart{block: "- ⚠️ " + code(w.String()) + "\n\n"})
+		parts = append(parts, markdownPart{block: markdownWarning(w) + "\n"})
 	}
 	return parts
 }

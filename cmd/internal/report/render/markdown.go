@@ -3,6 +3,7 @@ package render
 import (
 	"fmt"
 	"html"
+	"math"
 	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/mode"
@@ -29,7 +30,7 @@ const (
 func Markdown(reports []model.Report, _ Options) []byte {
 	m := markdownReport{left: markdownLimit - len(cutNotice(1<<32))}
 	for i := range reports {
-		m.report(&reports[i])
+		m.report(&reports[i], i == len(reports)-1)
 	}
 	if m.cut > 0 {
 		m.b.WriteString(cutNotice(m.cut))
@@ -60,34 +61,56 @@ func (m *markdownReport) block(text string, spare int) bool {
 	return true
 }
 
-func (m *markdownReport) report(r *model.Report) {
+func (m *markdownReport) report(r *model.Report, isLast bool) {
 	m.block("<!-- settle:"+markerText(r)+" -->\n### "+headlineText(r)+"\n\n"+sourceText(r)+"\n\n", 0)
 	for _, p := range r.Problems {
 		m.block("- "+code(p.String())+"\n", 0)
 	}
-	half := m.left / 2 // reserved for the tables: failures and diffs must not use all the room
+	// Failures and diffs must leave room for the tables and for later reports, but at most half of it.
+	half, needed := m.left/2, math.MaxInt
+	counted := findCounted(r, Options{}, nil)
+	if isLast {
+		end := markdownReport{left: math.MaxInt}
+		end.ending(r, nil, counted)
+		needed = end.b.Len()
+	}
 	m.table("", markdownRows(checkRows(r, false)))
-	m.undo(r, half)
+	m.undo(r, min(half, needed))
 	for _, o := range listUnresolved(r) {
-		m.block(failureDetailsBlock(r, o), half)
+		m.block(failureDetailsBlock(r, o), min(half, needed))
 	}
 	listed := make([]bool, len(r.Resources)) // with their diffs, so that the table need not repeat them
-	counted := findCounted(r, Options{}, nil)
 	for i := range r.Resources {
 		if o := &r.Resources[i]; o.Diff != "" && !isUnresolved(o) && !counted.has(i) {
-			listed[i] = m.block(diffBlock(r, o), half)
+			row := len(markdownRow(resourceRow(r, o, Options{})))
+			if listed[i] = m.block(diffBlock(r, o), min(half, max(needed-row, 0))); listed[i] {
+				needed -= row
+			}
 		}
 	}
+	m.ending(r, listed, counted)
+}
+
+// ending adds what follows the diffs: the tables without the listed resources, the warnings and the footer.
+func (m *markdownReport) ending(r *model.Report, listed []bool, counted *countedRows) {
 	m.tables(r, listed)
 	m.roles(counted)
 	for i, w := range allWarnings(r) {
-		line := "- ⚠️ " + code(w.String()) + "\n"
+		line := markdownWarning(w)
 		if i == 0 {
 			line = "\n" + line
 		}
 		m.block(line, 0)
 	}
 	m.block(fmt.Sprintf("\n<sub>run %s on %s, exit code %d</sub>\n\n", htmlCode(r.Run), htmlCode(r.Host), r.ExitCode), 0)
+}
+
+// markdownWarning returns a warning or a note as an item of a list.
+func markdownWarning(w model.Problem) string {
+	if w.Note {
+		return "- ℹ️ " + code(w.String()) + "\n"
+	}
+	return "- ⚠️ " + code(w.String()) + "\n"
 }
 
 // maxOpenRows is how many rows a table has at most that is not folded.

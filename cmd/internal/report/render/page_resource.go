@@ -28,7 +28,7 @@ type pageResource struct {
 	Tags                        []string
 	Command                     fact
 	Ended                       string
-	Facts                       []fact // of what it does: action, path and cwd
+	Facts                       []fact // of what it does: action, path, cwd, user and environment
 	Guards, Values              []string
 	pageLinks
 	Output     string
@@ -127,6 +127,7 @@ func newPageResource(o *model.ResourceReport) pageResource {
 		x.Guards = append(x.Guards, guardText(g))
 	}
 	x.Values, x.Facts = valueLines(o), []fact{{"action", escape.Text(possibleAction(o))}, {"cwd", escape.Text(o.Cwd)}}
+	x.Facts = append(x.Facts, fact{"user", escape.Text(o.Brief.Surroundings.User)}, fact{"environment", escape.Text(o.Brief.Surroundings.Variables)})
 	if o.Diff != "" { // it shows what the item of a loop has become
 		x.Values = slices.DeleteFunc(x.Values, func(line string) bool { return strings.HasPrefix(line, "${each.") })
 	}

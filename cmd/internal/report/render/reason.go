@@ -41,9 +41,9 @@ func reasonText(o *model.ResourceReport) string {
 	case o.Status == model.Changed && action == model.ActionRemove: // after a removal, "is not installed" is redundant
 		phrases, _ = cutPackages(o, phrases, model.CauseUnwanted)
 	case isDue(o) && action == model.NoAction: // only the declared properties are known
-		phrases = append([]string{model.DescribeInitial(o.Causes)}, phrases...)
+		phrases = append([]string{describeInitial(o)}, phrases...)
 	case isDue(o):
-		phrases = append(phrases, model.DescribeInitial(o.Causes))
+		phrases = append(phrases, describeInitial(o))
 	}
 	if at := slices.IndexFunc(phrases, func(p string) bool { return strings.HasPrefix(p, wordRemoves) }); at >= 0 && o.Action == model.ActionRemove {
 		phrases[at] = strings.TrimPrefix(phrases[at], wordRemoves)
@@ -58,7 +58,7 @@ func reasonText(o *model.ResourceReport) string {
 
 // describeNew replaces a bare "missing" phrase with the new object's path and properties.
 func describeNew(o *model.ResourceReport, phrases []string) []string {
-	subject, initial := "", model.DescribeInitial(o.Causes)
+	subject, initial := "", describeInitial(o)
 	switch phrases[0] {
 	case "missing":
 		subject, phrases = pathOf(o), phrases[1:]

@@ -131,6 +131,9 @@ func resourceRow(r *model.Report, o *model.ResourceReport, opts Options) row {
 		line.below = append(line.below, "tags: "+escape.Text(strings.Join(o.Tags, ", ")))
 	}
 	line.below = append(line.below, commandLines(o, opts)...)
+	if text := describeSurroundings(o); text != "" && (isDue(o) || opts.Verbose) {
+		line.below = append(line.below, text)
+	}
 	if opts.Verbose {
 		for _, value := range valueLines(o) {
 			line.below = append(line.below, "value  "+value)
@@ -271,12 +274,18 @@ func startsFile(lines []string) bool {
 	return len(lines) > 2 && strings.HasPrefix(lines[0], "--- ") && strings.HasPrefix(lines[1], "+++ ") && strings.HasPrefix(lines[2], "@@ ")
 }
 
+// maxHelperErrorCells is how much of the error of a `provision` its row shows.
+const maxHelperErrorCells = 70
+
 // noteText returns what a row says after the verb: the reason.
 func noteText(o *model.ResourceReport) string {
 	if !isUnresolved(o) {
 		return reasonText(o)
 	}
 	reason, took := escape.Text(shortReason(o)), ""
+	if o.Type == "provision" && o.Status == model.Failed { // the details of the failure have the helper's whole error
+		reason = columns.Shorten(reason, maxHelperErrorCells)
+	}
 	if o.Attempts > 0 {
 		took = Duration(o.DurationMS)
 	}

@@ -1,0 +1,43 @@
+package run
+
+import (
+	"os"
+	"slices"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/disk"
+)
+
+// noteMissingDirs returns a note for each planned command whose `cwd` does not exist, unless an earlier change may create
+// it. An earlier command or package may create anything, also without a declared dependency.
+func noteMissingDirs(m *model.Manifest, planned []model.Result) (notes []model.Problem) {
+	var changed []string // the paths of the earlier changes
+	for _, n := range m.Order {
+		r := &m.Resources[n]
+		if !isDue(planned[n].Status) || r.Removal {
+			continue
+		}
+		about := r.Spec.About()
+		mayCreate := func(path string) bool { return disk.IsWithin(path, about.Cwd) || disk.IsWithin(about.Cwd, path) }
+		switch {
+		case about.Surroundings.Cwd != "" && isMissing(about.Cwd) && !slices.ContainsFunc(changed, mayCreate):
+			notes = append(notes, model.Problem{Pos: r.Pos, ID: r.ID(), Property: "cwd", Note: true, Advice: model.Advice{
+				Message:    about.Surroundings.Cwd + " does not exist, and no earlier resource creates it",
+				Suggestion: "correct the path, or create the directory first",
+			}})
+		case !about.Independent:
+			return notes
+		}
+		for _, claim := range r.Objects {
+			if claim.Kind == model.ObjectPath && claim.Role != model.RoleNeeds {
+				changed = append(changed, claim.Name)
+			}
+		}
+	}
+	return notes
+}
+
+func isMissing(path string) bool {
+	_, err := os.Stat(path)
+	return os.IsNotExist(err)
+}
