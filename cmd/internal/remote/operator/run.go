@@ -117,6 +117,10 @@ func (c *Command) Run(ctx context.Context) exit.Ending {
 	if refused = c.keepLastRollout(ctx, run); refused != nil {
 		return c.refuseAll(exit.Ending{Refused: refused, Report: &report, Cause: context.Cause(ctx)})
 	}
+	if load != nil && !c.Payload.IsLenient && !c.Confirm { // with --confirm, the plan shows them
+		c.Publish.Printed = map[string]bool{}
+		c.Publish.PrintEarly(load.ListCommonWarnings())
+	}
 	return c.drive(ctx, run)
 }
 

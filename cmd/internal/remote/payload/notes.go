@@ -47,6 +47,22 @@ func (p *Payload) ListAlerts() (alerts model.Problems) {
 	return alerts.Sort()
 }
 
+// ListCommonWarnings returns the warnings that the loads for all selected hosts have. It returns nil if a load is
+// incomplete without its host.
+func (p *Payload) ListCommonWarnings() (common model.Problems) {
+	isFirst := true
+	for _, found := range p.checked {
+		if found == nil || found.NeedsHost || found.Incomplete {
+			return nil
+		}
+		if isFirst {
+			common, isFirst = slices.Clone(found.Warnings), false
+		}
+		common = slices.DeleteFunc(common, func(w model.Problem) bool { return !slices.Contains(found.Warnings, w) })
+	}
+	return common
+}
+
 // noteStale returns a note for each of the selected hosts' encrypted files whose keys differ from its recipients list.
 func (p *Payload) noteStale() model.Problems {
 	var paths []string

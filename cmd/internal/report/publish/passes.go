@@ -42,12 +42,14 @@ func (p Progress) Watch(resources []model.Resource, done map[string]model.Result
 }
 
 func (p *Publisher) beginWalk(m *model.Manifest) {
-	p.progress.Begin(len(m.Resources))
+	p.Printed = map[string]bool{}
 	if p.Mode == mode.Apply && p.Output == "text" && !p.Quiet && !p.showsTableLater() {
 		p.text = render.NewRunningText(new(p.secretsForLog().RedactReport(*p.run.Report)), m.Resources, p.textOptions())
 		p.separateReports()
 		p.print(p.pipeline.EscapeText(p.text.Take()))
 	}
+	p.PrintEarly(p.run.Report.Redacted(p.redact).Warnings)
+	p.progress.Begin(len(m.Resources))
 }
 
 // continueWalk carries the results published in earlier passes over to their indexes in m.

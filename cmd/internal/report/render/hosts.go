@@ -172,7 +172,9 @@ func (t *hostsText) listWarnings(r *runinfo.HostRun) []string {
 	}
 	var texts []string
 	for _, w := range append(allWarnings(&r.Report), listDetails(&r.Report, t.Options)...) {
-		texts = append(texts, WarningText(w, t.Options))
+		if !t.Printed[w.String()] {
+			texts = append(texts, WarningText(w, t.Options))
+		}
 	}
 	return texts
 }

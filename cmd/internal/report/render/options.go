@@ -13,6 +13,8 @@ type Options struct {
 
 	Durations bool // each exec whose command has run has a row with its duration, also if nothing has changed
 
+	Printed map[string]bool // the warnings that were printed before the run, by their String
+
 	ByHost         bool // the reports are those of several hosts: metrics get a label for them
 	JoinsConverged bool // converged hosts share a line of the text
 

@@ -183,7 +183,9 @@ func (t *textReport) warnings(r *model.Report, list []model.Problem) {
 	o := t.Options
 	o.Excerpts = o.Excerpts && mode.Parse(r.Mode) == mode.Validate // a run has enough other lines to read
 	for _, w := range list {
-		t.line("%s", WarningText(w, o))
+		if !t.Printed[w.String()] {
+			t.line("%s", WarningText(w, o))
+		}
 	}
 }
 

@@ -1,0 +1,26 @@
+package publish
+
+import (
+	"github.com/settle-cm/settle/cmd/internal/mode"
+	"github.com/settle-cm/settle/cmd/internal/report/render"
+	"github.com/settle-cm/settle/model"
+)
+
+// PrintEarly prints the warnings about lines of the manifest before an apply starts its first command, so that the user can
+// still interrupt it. It adds them to o.Printed, which must not be nil, and the text report then omits them.
+func (o *Options) PrintEarly(warnings []model.Problem) {
+	if o.Mode != mode.Apply || o.Output != "text" || o.Quiet {
+		return
+	}
+	var text []byte
+	for _, w := range o.EnvironSecrets.RedactReport(model.Report{Warnings: warnings}).Warnings {
+		if w.Line > 0 {
+			text = append(text, render.WarningText(w, render.Options{Color: o.Color, Columns: o.Columns})+"\n"...)
+			o.Printed[w.String()] = true
+		}
+	}
+	if len(text) > 0 {
+		o.Err.Flush()
+		_, _ = o.Out.Write(NewPipeline(o.CI, o.Err).EscapeText(text)) // a Stream never fails
+	}
+}
