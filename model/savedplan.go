@@ -139,7 +139,10 @@ func (s *SavedPlan) DescribeChanges(m *Manifest, files PlannedFiles, position st
 
 // describeOtherHash says why a manifest whose files are as planned has another hash: by its values, or by the library.
 func (s *SavedPlan) describeOtherHash(m *Manifest, sum KeyedSum) string {
-	const values = "its values are not those that were planned: give the same --var, --var-file, --fact, --facts-file and environment"
+	values := "its values are not those that were planned: give the same --var, --var-file, --fact, --facts-file and environment"
+	if len(m.SecretValues) > 0 {
+		values += "; if a token differs in each job, let the command inherit it from the environment, and name it only under secrets"
+	}
 	library := "it was saved by settle " + s.Version + ", whose library "
 	names := slices.Sorted(maps.Keys(m.Library))
 	if s.Library == nil && len(names) > 0 { // a plan of 0.4 or earlier does not tell which of both

@@ -13,6 +13,9 @@ import (
 // the user who called sudo.
 func (s Store) OtherUsers(env func(string) string, uid int) []string {
 	if uid != 0 {
+		if _, err := os.Stat(Store{Dir: systemDir, Identity: s.Identity}.Locate(journalFile)); err != nil && s.isIntended(env, uid) {
+			return nil // root's state is unreadable, and may belong to any manifest
+		}
 		return s.checkOtherStore(systemDir, "root")
 	}
 	u, err := user.Lookup(env("SUDO_USER"))
@@ -20,6 +23,16 @@ func (s Store) OtherUsers(env func(string) string, uid int) []string {
 		return nil
 	}
 	return s.checkOtherStore(userDir(u.HomeDir), u.Username)
+}
+
+// isIntended reports whether the user has chosen the state directory, or has applied the manifest before. Otherwise the
+// user may have forgotten sudo.
+func (s Store) isIntended(env func(string) string, uid int) bool {
+	if usual, _ := Dir("", env, uid); usual != s.Dir || env("SETTLE_STATE_DIR") != "" {
+		return true
+	}
+	_, err := os.Stat(s.Locate(journalFile))
+	return err == nil
 }
 
 func (s Store) checkOtherStore(dir, who string) []string {

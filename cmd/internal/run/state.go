@@ -37,11 +37,9 @@ type runState struct {
 func (r *run) openState(ctx context.Context) (*runState, *exit.Refusal) {
 	l := r.l
 	if r.NoState || l.Manifest.Identity == "" {
-		reason := "a manifest from standard input needs a name to be remembered"
-		if r.NoState {
-			reason = "nothing is remembered and nothing is locked (--no-state)"
+		if !r.NoState {
+			r.show.Inform("without state: a manifest from standard input needs a name to be remembered")
 		}
-		r.show.Inform("without state: " + reason)
 		return &runState{Journal: engine.NoJournal{}, Memory: model.Replay(nil)}, nil
 	}
 	store, err := l.LocateState(r.StateDir)
@@ -169,7 +167,7 @@ func (r *run) handleMissingState(m *runState) *exit.Refusal {
 	action := cmp.Or(r.OnMissingState, l.Manifest.OnMissingState, os.Getenv("SETTLE_ON_MISSING_STATE"))
 	if action == "" && !m.isJournalLost && r.InPipeline {
 		r.scope.WarnNow("no state of earlier runs in "+l.Report.State.Dir+": "+state.LostRefreshes,
-			"if this is the first run, give --on-missing-state ignore; otherwise --on-missing-state refresh refreshes every subscriber once")
+			"give --on-missing-state refresh, or ignore for a first run")
 	}
 	switch action {
 	case "fail":

@@ -221,13 +221,10 @@ func (w *docWorld) console(b *docBlock) error {
 	return errors.Join(wrong...)
 }
 
-// others is said where the root of the machine under the test has used settle.
-var others = regexp.MustCompile(`(?m)^.*warning:.*: root may have state of this manifest in .*\n`)
-
 // plain is an output as a page shows it: the scene's root is the machine's, and
 // who runs it is you.
 func (w *docWorld) plain(text string) string {
-	text = strings.ReplaceAll(others.ReplaceAllString(text, ""), w.root, "")
+	text = strings.ReplaceAll(text, w.root, "")
 	if me, err := user.Current(); err == nil {
 		text = regexp.MustCompile(`\b`+regexp.QuoteMeta(me.Username)+`\b`).ReplaceAllString(text, "you")
 	}

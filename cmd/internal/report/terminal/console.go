@@ -102,6 +102,9 @@ func NewConsole(w io.Writer, o Options) *Console {
 		palette = termenv.ANSI
 	}
 	c.SetColorProfile(palette)
+	styles := log.DefaultStyles()
+	styles.Levels[log.WarnLevel] = styles.Levels[log.WarnLevel].SetString("warning:").UnsetMaxWidth() // as in reports
+	c.SetStyles(styles)
 	return c
 }
 

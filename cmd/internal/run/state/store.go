@@ -69,7 +69,7 @@ func DescribeLostJournal(dir string) string {
 }
 
 // LostRefreshes is the message that explains the consequence of a missing state.
-const LostRefreshes = "if a run has ended before a restart or another refresh, settle cannot make up for it"
+const LostRefreshes = "an owed refresh may be lost"
 
 // SuggestLockTimeout returns a hint to use --lock-timeout, or "" if a timeout is already set.
 func SuggestLockTimeout(timeout time.Duration) string {
