@@ -39,7 +39,7 @@ func TestReportedCases(t *testing.T) {
 		{"SC-120 20,000 brackets", strings.Repeat("[", 20_000), []string{"m.yaml:1:1: nested deeper than 100 levels"}},
 		{"SC-122 typos at every level", "resource: []\nresources:\n- exec: [{x: {command: /bin/true, refresh_only: true, Creates: /x, subscribes: [exec#y]}}]\n- exce: []\n",
 			[]string{`"resource"; did you mean "resources"?`, `did you mean "refreshonly"?`, `did you mean "creates"?`, `did you mean "subscribe"?`, `did you mean "exec"?`}},
-		{"SC-123 all at once", "- exec:\n    - a: {command: x, returns: 1}\n    - b: {command: x, cwdd: /}\n    - c: {command: x, require: exec#zzzz}\n    - d: {command: \"it's\"}\n    - e: {command: x, timeout: soon}\n    - a: {command: x}\n",
+		{"SC-123 all at once", "- exec:\n    - a: {command: x, returns: a}\n    - b: {command: x, cwdd: /}\n    - c: {command: x, require: exec#zzzz}\n    - d: {command: \"it's\"}\n    - e: {command: x, timeout: soon}\n    - a: {command: x}\n",
 			[]string{"m.yaml:2:32: exec#a: returns: ", "m.yaml:3:23: exec#b: cwdd: ", "m.yaml:4:32: exec#c: require: ", "m.yaml:5:20: exec#d: command: ", "m.yaml:6:32: exec#e: timeout: ", "m.yaml:7:7: exec#a: already "}},
 		{"SC-124 colon and space", "resources:\n  - exec:\n      - x:\n          command: echo \"Host: x\" | cat\n", []string{`m.yaml:4:30: ": " in a value that is not quoted; a value with ": " must be quoted as a whole`}},
 		{"SC-125 a comma in a reference", "- exec:\n    - echo a, b:\n    - x: {command: x, subscribe: [exec#echo a, b]}\n", []string{`no resource exec#echo a; did you mean "exec#echo a, b"? quote it`, `"b" is not a reference`}},

@@ -40,6 +40,7 @@ func TestManifestFields(t *testing.T) {
 	}
 	first, third := m.Resources[0], m.Resources[2]
 	first.Spec, first.Objects, third.Spec, third.Objects = nil, nil, nil, nil
+	first.Footprint.Creates, third.Footprint.Creates = nil, nil
 	first.Digests, third.Digests = model.ResourceDigests{}, model.ResourceDigests{}
 	if diff := cmp.Diff(model.Resource{
 		Ref: model.Ref{Type: "exec", Name: "first"}, Pos: model.Pos{File: "every-key.yaml", Line: 13, Column: 9},

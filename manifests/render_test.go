@@ -35,8 +35,10 @@ func essenceOf(m *model.Manifest) essence {
 		if r.Type != "probe" {
 			about = r.Spec.About()
 		}
-		about.Inputs = nil // a validator that is written as ./check starts elsewhere, and a warning says so
+		about.Inputs = nil          // a validator that is written as ./check starts elsewhere, and a warning says so
+		about.Surroundings.Cwd = "" // it is rendered as an absolute path
 		e.About = append(e.About, about)
+		r.Footprint.Creates = nil
 		r.Spec, r.Pos, r.Values, r.Objects, r.OffObjects, r.Settings = nil, model.Pos{}, nil, nil, nil, nil
 		r.Digests = model.ResourceDigests{}
 		// The directory of an included file is rendered as a cwd, which counts as used.

@@ -18,10 +18,7 @@ func (e *Env) NoteShellVariables(f Frame, body *model.Body) {
 	if e.ccm || f.File.IsJinja {
 		return
 	}
-	if body.Type == "exec" && !body.Has("command") {
-		e.noteUnsetVariables(f, body, "", body.Named)
-	}
-	for _, property := range []string{"command", "onlyif", "unless", "undo"} {
+	for _, property := range []string{"command", "onlyif", "unless", "undo"} { // warnShortForm covers a name that is the command
 		for _, script := range body.Each(property) {
 			e.noteUnsetVariables(f, body, property, script)
 		}

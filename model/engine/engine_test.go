@@ -585,7 +585,7 @@ func TestOff(t *testing.T) {
 func TestPlanLooksThroughWhatIsOff(t *testing.T) {
 	m, _ := chain(&spec{}, &spec{}, &spec{cond: model.Guards{Creates: []string{"x"}}})
 	m.Resources[1].Off = "skipped (when): false"
-	if o := preview(t, m, model.Memory{}, engine.Options{})[2]; o.Status != model.MayRun || o.Reason != "depends on creates after exec#0 runs" {
+	if o := preview(t, m, model.Memory{}, engine.Options{})[2]; o.Status != model.MayRun || o.Reason != "creates x is missing; checked again after exec#0" {
 		t.Errorf("%v, %q", o.Status, o.Reason)
 	}
 }

@@ -193,6 +193,7 @@ func open(t *testing.T, dir string, mode os.FileMode) {
 func TestStateOfAnotherUserIsRefused(t *testing.T) {
 	t.Parallel()
 	const flag = "; name another directory with --state-dir"
+	const chown = "; if the state is yours, as from a CI cache, give it back with chown -R; otherwise name another directory with --state-dir"
 	rows := []struct {
 		name string
 		make func(t *testing.T, s Store)
@@ -201,7 +202,7 @@ func TestStateOfAnotherUserIsRefused(t *testing.T) {
 		{"a state directory that could only be made by root", func(t *testing.T, s Store) { open(t, filepath.Dir(s.Dir), 0o755) },
 			"cannot make state directory: DIR: permission denied (ABOVE is owned by root)" + flag},
 		{"root's state directory", func(t *testing.T, s Store) { open(t, filepath.Dir(s.Dir), 0o755); open(t, s.Dir, 0o700) },
-			"cannot use state directory: DIR is owned by root, and this is nobody" + flag},
+			"cannot use state directory: DIR is owned by root, and this is nobody" + chown},
 		{"root's state of this manifest", func(t *testing.T, s Store) {
 			open(t, filepath.Dir(s.Dir), 0o755)
 			open(t, s.Path(), 0o755)
@@ -209,7 +210,7 @@ func TestStateOfAnotherUserIsRefused(t *testing.T) {
 			if err := os.Chown(s.Dir, nobody, nobody); err != nil {
 				t.Fatal(err)
 			}
-		}, "cannot use state directory: DIR/web is owned by root, and this is nobody" + flag},
+		}, "cannot use state directory: DIR/web is owned by root, and this is nobody" + chown},
 		{"one's own that was made read-only", func(t *testing.T, s Store) {
 			open(t, filepath.Dir(s.Dir), 0o755)
 			open(t, s.Dir, 0o500)
@@ -218,7 +219,7 @@ func TestStateOfAnotherUserIsRefused(t *testing.T) {
 			}
 		}, "cannot make state directory: DIR/web: permission denied" + flag},
 		{"one that everyone may use", func(t *testing.T, s Store) { open(t, filepath.Dir(s.Dir), 0o755); open(t, s.Dir, 0o777|os.ModeSticky) },
-			"cannot use state directory: DIR is owned by root, and this is nobody" + flag},
+			"cannot use state directory: DIR is owned by root, and this is nobody" + chown},
 	}
 	for _, row := range rows {
 		t.Run(row.name, func(t *testing.T) {

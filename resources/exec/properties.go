@@ -66,7 +66,7 @@ If a guard cannot start, is killed or times out, the resource fails.`,
 Resources behind it may start before the machine goes down, so put it last.`,
 		Example: "true"},
 	{Name: "undo", Kind: model.CommandLine, Default: "it cannot be undone", Meaning: "how an undo takes the command back: a command, again, skip or false",
-		More: `A command runs before any file returns, with the provider, cwd, environment, path, user and timeout of the resource, and without its guards. settle stores its words, but no script that they name.
+		More: `A command runs before any file returns, with the provider, cwd, environment, path, user and timeout of the resource, and without its guards. settle stores its words, but no script that they name. It also runs if the command has failed, perhaps before any change, and then gets SETTLE_FAILED=1.
 
 again repeats the resource's own command after something that it subscribes to has returned, as for a reload. skip says that there is nothing to take back. false keeps the change.
 

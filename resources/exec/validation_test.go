@@ -51,11 +51,11 @@ func TestValidationOfAnExec(t *testing.T) {
 		{"a variable in the environment", "environment: {A: $HOME/bin}", "warning: environment: $ is not expanded here"},
 		{"$5 is not a variable", "environment: {A: $5}", ""},
 		{"a script in the environment has its own variables", `environment: {A: "cd $HOME\nls"}`, ""},
-		{"a pattern in creates", `creates: "out/*.o"`, `warning: creates: "out/*.o" matches no files here: it is taken as it stands`},
+		{"a pattern in creates", `creates: "out/*.o"`, `warning: creates: "out/*.o" is not expanded here: it is taken as it stands`},
 		{"a pattern in inputs", `inputs: "src/*.c"`, ""},
 
-		{"a guard beside subscribe is ambiguous", "creates: out, subscribe: exec#other", "warning: subscribe: a refresh runs the command whatever creates and guards say"},
-		{"on_refresh silences the warning about subscribe", "creates: out, subscribe: exec#other, on_refresh: run", ""},
+		{"a guard beside subscribe is ambiguous", "unless: test -e out, subscribe: exec#other", "warning: subscribe: a refresh runs the command whatever creates and guards say"},
+		{"on_refresh silences the warning about subscribe", "unless: test -e out, subscribe: exec#other, on_refresh: run", ""},
 	} {
 		t.Run(row.name, func(t *testing.T) {
 			if got := listFindings(w.read("- exec: [other: {}]\n" + oneExec(row.properties))); got != row.want {

@@ -170,7 +170,7 @@ func TestAPreviewThatAsks(t *testing.T) {
 	}
 	first := "  - exec:\n      - first: {command: 'true', before: 'provision#" + identity + "'}\n"
 	s.answers(fixture(t, "08-policies"))
-	s.want(s.walkWith(engine.Preview, s.manifest("")+first, true), model.MayRun, "depends on the helper's answer after exec#first runs")
+	s.want(s.walkWith(engine.Preview, s.manifest("")+first, true), model.MayRun, "as the helper says; checked again after exec#first")
 }
 
 // What is in the input never shows, however a helper fails.

@@ -37,14 +37,14 @@ func ListInputs(m *model.Manifest, r *model.Resource) (patterns []string) {
 	return patterns
 }
 
-// SumInputs returns the digests for each result of ListInputs that is inside the checkout of m. It returns nil if git
-// cannot read a checkout there.
-func SumInputs(ctx context.Context, m *model.Manifest) map[string]InputSums {
-	top := git.FindTop(m.Dir)
+// SumInputs returns the digests for each result of ListInputs that is inside the checkout. dir is the directory of m on
+// this machine. SumInputs returns nil if git cannot read a checkout there.
+func SumInputs(ctx context.Context, m *model.Manifest, dir string) map[string]InputSums {
+	top := git.FindTop(dir)
 	if top == "" {
 		return nil
 	}
-	patterns := locateInputs(m, top)
+	patterns := locateInputs(m, dir, top)
 	if len(patterns) == 0 {
 		return nil
 	}
@@ -65,7 +65,7 @@ type inputPattern struct{ base, rest string }
 
 // locateInputs maps the results of ListInputs to their places in the checkout at top. It resolves symlinks before the
 // first wildcard, as reading the inputs does.
-func locateInputs(m *model.Manifest, top string) map[string]inputPattern {
+func locateInputs(m *model.Manifest, dir, top string) map[string]inputPattern {
 	patterns := map[string]inputPattern{}
 	for n := range m.Resources {
 		for _, written := range ListInputs(m, &m.Resources[n]) {
@@ -74,7 +74,7 @@ func locateInputs(m *model.Manifest, top string) map[string]inputPattern {
 				base, _ = path.Split(written[:at])
 				rest = written[len(base):]
 			}
-			if inside, err := filepath.Rel(top, git.Resolve(filepath.Join(m.Dir, base))); err == nil && filepath.IsLocal(inside) {
+			if inside, err := filepath.Rel(top, git.Resolve(filepath.Join(dir, base))); err == nil && filepath.IsLocal(inside) {
 				patterns[written] = inputPattern{inside, rest}
 			}
 		}

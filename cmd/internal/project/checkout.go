@@ -37,7 +37,7 @@ func (l *Loaded) SumInputs(ctx context.Context) map[string]checkout.InputSums {
 	case l.Guest != nil:
 		return l.Guest.SumInputs()
 	}
-	return checkout.SumInputs(ctx, l.Whole)
+	return checkout.SumInputs(ctx, l.Whole, l.Whole.Dir)
 }
 
 // FindJob returns the CI job that is running the manifest, if any. Over ssh, that is the controller's job.

@@ -42,7 +42,7 @@ func TestMachine(t *testing.T) {
 
 func (m box) testPlans(t *testing.T) {
 	path := m.Write(t, "new.yaml", "- user: [{new: {}}]\n- exec: [{first: {command: touch done, user: new, creates: done}}]")
-	m.settle(t, "settle plan --strict --no-state "+path, 0, "depends on creates after user#new runs")
+	m.settle(t, "settle plan --strict --no-state "+path, 0, "checked again after user#new")
 
 	path = m.Write(t, "unit.yaml", `
 - exec: [{install: {command: "true"}}]

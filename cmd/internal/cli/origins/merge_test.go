@@ -28,6 +28,7 @@ func TestEachReleasedCatalogueHasTheRoleThatWasCopied(t *testing.T) {
 		jobOfRelease, // by 0.5.0
 		"sha256:1836e04b5808f67c96c7d2f73467623ce90e5511ebb3c9a56d6e7ccecdbb6567", // by 0.6.0
 		"sha256:3c6bc40db9a4ae87401a3a66c3bf167248f422b2abb103d7dfbd43f980c98898", // by 0.7.0
+		"sha256:3c6bc40db9a4ae87401a3a66c3bf167248f422b2abb103d7dfbd43f980c98898", // by 0.8.0
 	}
 	var kept []string
 	for _, roles := range catalogue.ListReleased() {

@@ -63,11 +63,11 @@ type inspection struct {
 
 // sumInputs returns the cached result of checkout.SumInputs. The patterns come from this load and not from the host, so that
 // a host cannot query other files of the checkout.
-func (f *inspection) sumInputs(ctx context.Context) map[string]checkout.InputSums {
+func (f *inspection) sumInputs(ctx context.Context, dir string) map[string]checkout.InputSums {
 	if f == nil || f.Manifest == nil {
 		return nil
 	}
-	f.summing.Do(func() { f.inputSums = checkout.SumInputs(ctx, f.Manifest) })
+	f.summing.Do(func() { f.inputSums = checkout.SumInputs(ctx, f.Manifest, dir) })
 	return f.inputSums
 }
 

@@ -293,7 +293,7 @@ func (p *Payload) prepare(ctx context.Context, h *hosts.Host, describe func(ansi
 		case q.Edit:
 			return wire.Answer{Question: q, EditedFile: p.findEdit()}
 		case q.Inputs:
-			return wire.Answer{Question: q, InputSums: p.findInspection(h).sumInputs(ctx)}
+			return wire.Answer{Question: q, InputSums: p.findInspection(h).sumInputs(ctx, p.site.Dir)}
 		}
 		return p.inspector.peers.answerHost(q, request, pack, p.findInspection(h))
 	}

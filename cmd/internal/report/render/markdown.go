@@ -71,8 +71,11 @@ func (m *markdownReport) report(r *model.Report, isLast bool) {
 	counted := findCounted(r, Options{}, nil)
 	if isLast {
 		end := markdownReport{left: math.MaxInt}
-		end.ending(r, nil, counted)
+		end.ending(r, nil, findCounted(r, Options{}, nil))
 		needed = end.b.Len()
+		if len(counted.unseen) > 0 {
+			needed += spareAfterRoles
+		}
 	}
 	m.table("", markdownRows(checkRows(r, false)))
 	m.undo(r, min(half, needed))

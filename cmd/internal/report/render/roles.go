@@ -138,19 +138,21 @@ func describeRefresh(o *model.ResourceReport) string {
 	return "may " + verb.Future + " " + o.Name
 }
 
+// spareAfterRoles is the number of bytes that the blocks of roles leave for warnings.
+const spareAfterRoles = 4_000
+
 // roles writes a collapsible block for each folded role, with diffs if they fit the size limit.
 func (m *markdownReport) roles(counted *countedRows) {
-	const spare = 4_000 // bytes reserved for warnings
 	for n := range counted.roles {
 		role := counted.begin(n)
 		if role == nil {
 			continue
 		}
 		block := roleBlock(counted.report, role, true)
-		if len(block) > (m.left-spare)/2 { // leave room for later roles
+		if len(block) > (m.left-spareAfterRoles)/2 { // leave room for later roles
 			block = roleBlock(counted.report, role, false)
 		}
-		m.block(block, spare)
+		m.block(block, spareAfterRoles)
 	}
 }
 

@@ -118,8 +118,8 @@ func TestInterruptNamesWhatTheRunWaitsFor(t *testing.T) {
 	p.End()
 	p.AnnounceInterrupt("send the signal again", graceOf)()
 	c.Flush()
-	want := "WARN interrupted: waiting up to 10s for exec#a, exec#b, exec#c and 1 more to end; press Ctrl-C again to kill them\n" +
-		"WARN interrupted: waiting up to 1m30s for exec#e to end; send the signal again to kill it\n"
+	want := "warning: interrupted: waiting up to 10s for exec#a, exec#b, exec#c and 1 more to end; press Ctrl-C again to kill them\n" +
+		"warning: interrupted: waiting up to 1m30s for exec#e to end; send the signal again to kill it\n"
 	if b.String() != want {
 		t.Errorf("it said\n%s\nwant\n%s", b.String(), want)
 	}
