@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"errors"
@@ -95,8 +96,14 @@ func check(ctx context.Context, t *Task) (model.Result, model.Decision, error) {
 		o.Diff = d.ShownDiff
 		o.Change.PlainDiff = d.Diff
 	}
+	shown := hidePrivateKeys(o.Diff) // while the diff has its context, which may be the first line of a key
 	if slices.ContainsFunc(d.Leaves, func(left model.Outcome) bool { return left.Private }) {
 		o.Diff = model.WithoutContext(o.Diff) // after the sum: a plan does not always foresee the mode
+		shown = model.WithoutContext(shown)
+	}
+	if shown != o.Diff {
+		o.Change.PlainDiff = cmp.Or(o.Change.PlainDiff, o.Diff)
+		o.Diff = shown
 	}
 	o.Guards, o.Notes, o.Fails = append(o.Guards, d.Guards...), d.Notes, foreseeFailure(t, &d)
 	for _, note := range d.Warnings {
@@ -163,7 +170,7 @@ func act(ctx context.Context, t *Task, stage model.Stage, o model.Result) model.
 	o.Traces = append(o.Traces, effect.Traces...)
 	o.Notes = append(o.Notes, effect.Notes...)
 	if effect.Diff != "" {
-		o.Diff = effect.Diff
+		o.Diff = hidePrivateKeys(effect.Diff)
 	}
 	for _, warning := range effect.Warnings {
 		o.Warn(warning)
