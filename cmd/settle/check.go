@@ -65,6 +65,7 @@ func (c *checkCommand) run(a *app) []exit.Ending {
 	case c.Output == "json":
 		a.print(escape.Invisible(render.Document(site)))
 	default:
+		a.redactFor(c.Output, &site)
 		a.print(render.FaultsText(site.Hosts, render.Options{Quiet: a.Quiet, Color: a.color}))
 	}
 	for _, file := range c.Report {

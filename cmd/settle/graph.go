@@ -58,7 +58,9 @@ func (c *graphCommand) run(a *app) []exit.Ending {
 	if l.Refused != nil {
 		return []exit.Ending{a.reportRefusal(l, c.Output)}
 	}
-	a.print(render.Graphs[c.Output](publish.Graph(all, l.Manifest, results)))
+	graph := publish.Graph(all, l.Manifest, results)
+	a.redactFor(c.Output, &graph)
+	a.print(render.Graphs[c.Output](graph))
 	return []exit.Ending{e}
 }
 

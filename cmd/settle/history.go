@@ -66,12 +66,15 @@ func (c *historyCommand) run(a *app) []exit.Ending {
 		return a.refuseState(o, exit.Refuse(exit.Usage, "%s: %w", o.Report.Manifest, err))
 	}
 	slices.Reverse(runs) // people look for the last one
+	a.redactFor(c.Output, &runs)
+	a.redactFor(c.Output, &refused)
 	switch {
 	case c.Output == "html":
 		past, err := publish.PastRuns(snap, runs)
 		if err != nil {
 			return a.refuseState(o, state.Refuse(err))
 		}
+		a.redactFor(c.Output, &past)
 		a.print(render.HistoryPage(cmp.Or(o.Report.Name, o.Report.Manifest), o.Report.Manifest, runinfo.AddRefused(past, refused)))
 	case c.Output == "json":
 		slices.Reverse(refused)
@@ -132,6 +135,7 @@ func (c *showCommand) run(a *app) []exit.Ending {
 		report = publish.ReportFromRecord(&past, &o.Report)
 	}
 	if c.Output == "text" {
+		a.redactFor(c.Output, &past)
 		a.print(render.RunHeader(&past))
 		if past.ExitCode == nil {
 			return []exit.Ending{o.end}

@@ -61,3 +61,10 @@ func (a *app) findEnvironSecrets() {
 	}
 	a.environSecrets.Add(redact.ListEnvironSecrets(os.Environ())...)
 }
+
+// redactFor hides the values of variables such as NPM_TOKEN in a command's result, unless the format is for programs.
+func (a *app) redactFor(format string, pointer any) {
+	if format != "json" {
+		a.environSecrets.RedactData(pointer)
+	}
+}

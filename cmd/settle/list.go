@@ -41,6 +41,7 @@ func (c *listCommand) run(a *app) []exit.Ending {
 	if c.Output == "json" {
 		a.print(render.Document(map[string][]publish.Listed{"resources": rows}))
 	} else {
+		a.redactFor(c.Output, &rows)
 		a.print(publish.ListText(rows))
 	}
 	return []exit.Ending{{Report: &l.Report}}

@@ -61,6 +61,7 @@ func (c *statusCommand) run(a *app) []exit.Ending {
 		return nil
 	}
 	examine.CompareCommits(context.Background(), site.Hosts, filepath.Dir(path))
+	a.redactFor(c.Output, &site)
 	switch c.Output {
 	case "json":
 		a.print(escape.Invisible(render.Document(site)))

@@ -8,6 +8,7 @@
 package secret
 
 import (
+	"encoding/json"
 	"path"
 	"slices"
 	"strings"
@@ -110,7 +111,11 @@ func listTexts(values []string) (texts, short []string) {
 				short = append(short, line)
 			}
 		}
-		if hasLines && len(whole) > maxWhole && len(short) == before {
+		hasShortLine := len(short) > before
+		if hasShortLine && json.Valid([]byte(whole)) { // lines such as { and }, are only its syntax
+			short = short[:before]
+		}
+		if hasLines && len(whole) > maxWhole && !hasShortLine {
 			continue
 		}
 		texts = append(texts, whole)

@@ -13,6 +13,9 @@ const maskCommand = "::add-mask::"
 // maxLine is how many bytes of an incomplete line are buffered to check it for maskCommand.
 const maxLine = 64 << 10
 
+// escapeSequence matches a terminal control sequence, such as a colour or the reset that tput prints.
+var escapeSequence = model.Pattern(`\x1b[[(][0-?]*[@-~]`)
+
 // decodeMask decodes the percent escapes of a GitHub workflow command.
 var decodeMask = strings.NewReplacer("%0D", "\r", "%0A", "\n", "%25", "%").Replace
 
@@ -43,6 +46,10 @@ func (s *Set) CollectMasks(declared model.Redactor) model.Redactor {
 // findMasks returns the values of the ::add-mask:: lines in text, both decoded and as written. text must consist of whole
 // lines.
 func findMasks(text []byte) (values []string) {
+	if !bytes.Contains(text, []byte(maskCommand)) {
+		return nil
+	}
+	text = escapeSequence().ReplaceAll(text, nil)
 	for {
 		before, rest, found := bytes.Cut(text, []byte(maskCommand))
 		if !found {

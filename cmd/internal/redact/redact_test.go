@@ -24,6 +24,8 @@ func TestCollectMasks(t *testing.T) {
 		{"after an unfinished line", "login... ::add-mask::token\n", "login... ::add-mask::***\n", []string{"token"}},
 		{"in source code", "echo \"::add-mask::$token\"\n", "echo \"::add-mask::$token\"\n", nil},
 		{"in prose", "use ::add-mask:: to hide it\n", "use ::add-mask:: to hide it\n", nil},
+		{"in colour", "\x1b[32m::add-mask::token\x1b[0m\ntoken\n", "\x1b[32m::add-mask::***\x1b[0m\n***\n", []string{"token"}},
+		{"after a reset", "\x1b(B\x1b[m::add-mask::a token\n", "\x1b(B\x1b[m::add-mask::***\n", []string{"a token"}},
 		{"empty", "::add-mask::\nnext\n", "::add-mask::\nnext\n", nil},
 		{"too short to redact", "::add-mask::abc\n", "::add-mask::abc\n", []string{"abc"}},
 		{"around a declared secret", "::add-mask::user:declared@host\nuser:declared@host\n", "::add-mask::***\n***\n", []string{"user:declared@host"}},

@@ -1,7 +1,7 @@
 // Package redact hides the secrets that a manifest does not declare. There are two kinds, and each has its own [Set]:
 //
 //   - Masks are values that a command declares while it runs, by printing ::add-mask::VALUE. They are hidden everywhere.
-//     See [Set.CollectMasks].
+//     See [Set.CollectMasks]. This set also has the [ListFieldSecrets] of the declared secrets.
 //   - Environment variables with a name such as NPM_TOKEN are probably secrets. Since that is a guess, they are hidden only
 //     in human-readable output, and not in JSON or the state. See [ListEnvironSecrets].
 //
@@ -10,7 +10,6 @@
 package redact
 
 import (
-	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -27,18 +26,21 @@ type Set struct {
 
 	hasValues atomic.Bool // lets each line of output skip the lock while the set is empty
 
-	mu       sync.Mutex
-	values   map[string]bool
-	redactor *secret.Redactor
-	isStale  bool // values were added since redactor was built
+	mu        sync.Mutex
+	values    map[string]bool
+	fragments fragments
+	pending   []string // the values that are in no batch yet
+	newest    *batch
+
+	splitSources sync.Map // see RedactLine: the sources whose last line may continue
 }
 
-// Add adds values to the set. It does nothing to a nil Set.
+// Add adds values to the set, with their ListFieldSecrets. It does nothing to a nil Set.
 func (s *Set) Add(values ...string) {
 	if s == nil {
 		return
 	}
-	if added := s.insert(values); len(added) > 0 && s.OnAdd != nil {
+	if added := s.insert(slices.Concat(values, ListFieldSecrets(values))); len(added) > 0 && s.OnAdd != nil {
 		s.OnAdd(added)
 	}
 }
@@ -52,42 +54,65 @@ func (s *Set) insert(values []string) (added []string) {
 			continue
 		}
 		if s.values == nil {
-			s.values = map[string]bool{}
+			s.values, s.fragments = map[string]bool{}, fragments{}
 		}
 		s.values[value] = true
-		s.isStale = true
+		s.fragments.add(value)
+		s.pending = append(s.pending, value)
 		s.hasValues.Store(true)
 		added = append(added, value)
 	}
 	return added
 }
 
-// current returns a redactor for the values added so far, or nil if there is nothing to redact.
-func (s *Set) current() *secret.Redactor {
+// batch is the redactor for some values of a Set, linked to the batch of the older values. It is immutable.
+type batch struct {
+	values   []string
+	redactor *secret.Redactor
+	older    *batch
+}
+
+// current returns the newest batch, or nil if the set is empty. New values are merged only with batches that are not much
+// larger, so n additions cost O(n log n), and there are O(log n) batches. A small set has a single batch.
+func (s *Set) current() *batch {
 	if s == nil || !s.hasValues.Load() {
 		return nil
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.isStale {
-		s.redactor, _ = secret.New(slices.Collect(maps.Keys(s.values))) // values that are too short stay visible
-		s.isStale = false
+	if len(s.pending) == 0 {
+		return s.newest
 	}
-	return s.redactor
+	const small = 8
+	next := &batch{values: s.pending, older: s.newest}
+	for next.older != nil && (len(s.values) <= small || len(next.older.values) < 2*len(next.values)) {
+		next.values = append(next.values, next.older.values...)
+		next.older = next.older.older
+	}
+	next.redactor, _ = secret.New(next.values) // values that are too short stay visible
+	s.newest, s.pending = next, nil
+	return next
 }
 
-// Redact replaces each secret in text with ***, including a secret that was cut short when a message was truncated.
+// stream returns a filter that applies b and all older batches. b may be nil.
+func (b *batch) stream() func(chunk []byte, end bool) []byte {
+	if b == nil {
+		return func(chunk []byte, _ bool) []byte { return chunk }
+	}
+	own, older := b.redactor.Stream(), b.older.stream()
+	return func(chunk []byte, end bool) []byte { return older(own(chunk, end), end) }
+}
+
+// Redact replaces each secret in text with ***, including a secret that was truncated or is already partly hidden.
 func (s *Set) Redact(text string) string {
-	redactor := s.current()
-	return redactor.Redact(redactor.RedactCut(text))
-}
-
-// RedactLine is Redact for a line of output. It copies nothing if the set is empty.
-func (s *Set) RedactLine(line []byte) []byte {
-	if s.current() == nil {
-		return line
+	newest := s.current()
+	if newest == nil {
+		return text
 	}
-	return []byte(s.Redact(string(line)))
+	for b := newest; b != nil; b = b.older {
+		text = b.redactor.Redact(b.redactor.RedactCut(text))
+	}
+	return s.widenHidden(text)
 }
 
 // RedactResource returns r with the secrets redacted. It does not modify r.
@@ -140,16 +165,16 @@ func hideRemovedLines(diff string) string {
 }
 
 // Stream returns a redacting filter for one stream; see model.Redactor. The filter also redacts values that are added to s
-// later.
+// later. Pass its lines to Redact too, for secrets that are already partly hidden.
 func (s *Set) Stream() func(chunk []byte, end bool) []byte {
-	var redactor *secret.Redactor
-	filter := redactor.Stream()
+	var newest *batch
+	filter := newest.stream()
 	return func(chunk []byte, end bool) []byte {
-		if now := s.current(); now != redactor {
+		if now := s.current(); now != newest {
 			// The previous filter may have buffered the first half of a secret, so pass those bytes to the new filter.
 			chunk = slices.Concat(filter(nil, true), chunk)
-			redactor = now
-			filter = now.Stream()
+			newest = now
+			filter = now.stream()
 		}
 		return filter(chunk, end)
 	}

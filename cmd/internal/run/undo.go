@@ -8,6 +8,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/project"
+	"github.com/settle-cm/settle/cmd/internal/redact"
 	"github.com/settle-cm/settle/cmd/internal/run/backup"
 	"github.com/settle-cm/settle/cmd/internal/run/lockout"
 	"github.com/settle-cm/settle/cmd/internal/run/scope"
@@ -44,6 +45,7 @@ func (j *Request) RunUndo(ctx context.Context, l *project.Loaded, show Progress,
 	}
 	l.Report.Warnings = append(l.Report.Warnings, resources.LoadOwedUnits(r.World(), r.Mode == mode.Plan)...)
 	l.Secrets = record.Secrets
+	j.Masks.Add(redact.ListFieldSecrets(l.Secrets)...)
 	l.Redactor, _ = secret.New(l.Secrets)
 	noteLockOut := r.watchAccess(ctx)
 	undone, err := undo.Run(ctx, record, q.Order, undo.Options{

@@ -61,13 +61,13 @@ func (h *Hosts) Event(n int, e runinfo.Event) {
 	case e.Type == runinfo.EventOutput && e.Line != nil:
 		h.p.progress.HadOutput(n)
 		if line := []byte(*e.Line); h.p.showsOutput(e.ID, line) {
-			h.p.Err.PrintOutput(h.p.Err.LinePrefix(host+" "+e.ID), h.p.secretsForLog().RedactLine(line))
+			h.p.Err.PrintOutput(h.p.Err.LinePrefix(host+" "+e.ID), h.p.EnvironSecrets.RedactLine(host+" "+e.ID, line))
 		}
 	case e.Type != runinfo.EventResourceFinished || e.Resource == nil:
 		return
 	default:
 		if h.p.printer.Finish(host, e.Resource.ID) {
-			h.p.printer.PrintResult(host, h.p.secretsForLog().RedactResource(e.Resource))
+			h.p.printer.PrintResult(host, h.p.EnvironSecrets.RedactResource(e.Resource))
 		}
 	}
 	e.Host, e.Report = host, nil
@@ -84,12 +84,12 @@ func (h *Hosts) describeWork(n int) string {
 
 // Log shows a line that a host has logged.
 func (h *Hosts) Log(n int, line string) {
-	h.p.Err.PrintOutput(h.p.Err.LinePrefix(h.names[n]), []byte(h.p.secretsForLog().Redact(line)))
+	h.p.Err.PrintOutput(h.p.Err.LinePrefix(h.names[n]), []byte(h.p.EnvironSecrets.Redact(line)))
 }
 
 // PrintJobLog prints an entry of a host's job log.
 func (h *Hosts) PrintJobLog(n int, e runinfo.LogEntry) {
-	e.Lines = h.p.secretsForLog().Redact(e.Lines)
+	e.Lines = h.p.EnvironSecrets.Redact(e.Lines)
 	h.p.printEntry(n, h.names[n], e)
 }
 
@@ -140,7 +140,7 @@ func (h *Hosts) Report(n int, run runinfo.HostRun) {
 // PrintText prints the text report of the hosts, if the output format is text.
 func (h *Hosts) PrintText(runs []runinfo.HostRun) {
 	if p := h.p; p.Output == "text" {
-		runs = redactRuns(h.completeRuns(runs), p.secretsForLog())
+		runs = redactRuns(h.completeRuns(runs), p.EnvironSecrets)
 		p.print(p.pipeline.EscapeText(render.HostsText(runs, p.textOptions())))
 	}
 }

@@ -3,7 +3,6 @@ package publish
 import (
 	"strings"
 
-	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/redact"
 	"github.com/settle-cm/settle/cmd/internal/report/joblog"
 	"github.com/settle-cm/settle/cmd/internal/runinfo"
@@ -16,19 +15,16 @@ func (p *Publisher) openJobLog() {
 		// runner from recognizing workflow commands such as ::add-mask::.
 		p.Err.StatusArea = nil
 	}
-	p.recorder = &joblog.Recorder{Options: p.JobLog, Secrets: p.secretsForLog()}
+	p.recorder = &joblog.Recorder{Options: p.JobLog, Secrets: p.EnvironSecrets}
 	p.printer = &joblog.Printer{Console: p.Err, Options: p.JobLog, IsGitHub: p.pipeline.system == "github", StripColors: p.StripColors}
 	if p.pipeline.system == "gitlab" && !p.Quiet {
 		p.printer.Sections = &joblog.Sections{Console: p.Err}
 	}
 }
 
-// secretsForLog returns the secret environment values to redact from the log. It returns nil except for plan and apply.
-func (p *Publisher) secretsForLog() *redact.Set {
-	if p.Mode != mode.Plan && p.Mode != mode.Apply {
-		return nil
-	}
-	return p.EnvironSecrets
+// redactForPeople hides all kinds of secrets in a text for the log.
+func (p *Publisher) redactForPeople(text string) string {
+	return p.EnvironSecrets.Redact(p.redact(text))
 }
 
 func isExec(id string) bool { return strings.HasPrefix(id, "exec#") }
@@ -38,9 +34,9 @@ func isExec(id string) bool { return strings.HasPrefix(id, "exec#") }
 func (p *Publisher) startCommand(n int, start model.CommandStart) func(chunk []byte, end bool) {
 	p.EnvironSecrets.Add(redact.ListEnvironSecrets(start.Environ)...)
 	return p.recorder.Start(p.run.Manifest.Resources[n].ID(), start.Output, func(e runinfo.LogEntry) {
-		// Whole secrets are already redacted. This second pass catches a path that ends inside a secret, and a value that a
-		// failed command printed before masking it.
-		e.Lines = p.redact(e.Lines)
+		// Whole secrets are already redacted. This second pass catches a path that ends inside a secret, a partly hidden
+		// secret, and a value that a failed command printed before masking it.
+		e.Lines = p.redactForPeople(e.Lines)
 		if p.SendLog != nil {
 			p.SendLog(e)
 		} else {

@@ -44,7 +44,7 @@ func (p Progress) Watch(resources []model.Resource, done map[string]model.Result
 func (p *Publisher) beginWalk(m *model.Manifest) {
 	p.Printed = map[string]bool{}
 	if p.Mode == mode.Apply && p.Output == "text" && !p.Quiet && !p.showsTableLater() {
-		p.text = render.NewRunningText(new(p.secretsForLog().RedactReport(*p.run.Report)), m.Resources, p.textOptions())
+		p.text = render.NewRunningText(new(p.EnvironSecrets.RedactReport(*p.run.Report)), m.Resources, p.textOptions())
 		p.separateReports()
 		p.print(p.pipeline.EscapeText(p.text.Take()))
 	}
@@ -87,14 +87,14 @@ func (p Progress) Await(check string) (done func()) {
 // Inform prints a message, unless it is empty.
 func (p Progress) Inform(message string) {
 	if message != "" {
-		p.Err.Info(escape.Text(p.secretsForLog().Redact(p.Masks.Redact(message))))
+		p.Err.Info(escape.Text(p.redactForPeople(message)))
 	}
 }
 
 // Insist prints a warning immediately under --quiet, where the report would omit it.
 func (p Progress) Insist(warning model.Problem) {
 	if p.Quiet {
-		warning.Message = p.secretsForLog().Redact(p.Masks.Redact(warning.Message))
+		warning.Message = p.redactForPeople(warning.Message)
 		p.Err.PrintText(render.WarningText(warning, render.Options{Color: p.Err.Color}))
 	}
 }

@@ -67,7 +67,7 @@ func NewPipeline(flag string, c *terminal.Console) *Pipeline {
 // HideSecrets asks the pipeline to hide values in its log.
 func (p *Pipeline) HideSecrets(values []string) {
 	if p.system == "github" {
-		p.console.WriteCommand(render.MaskCommands(values))
+		p.console.WriteMasks(render.MaskCommands(values))
 	}
 }
 

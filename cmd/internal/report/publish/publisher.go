@@ -96,8 +96,11 @@ func New(o Options) *Publisher {
 }
 
 // HideSecrets asks the pipeline to hide values in its log. It has to be called
-// before anything that may hold them is written.
-func (p *Publisher) HideSecrets(values []string) { p.pipeline.HideSecrets(values) }
+// before anything that may hold them is written. It also masks the secret fields of JSON values.
+func (p *Publisher) HideSecrets(values []string) {
+	p.pipeline.HideSecrets(values)
+	p.Masks.Add(redact.ListFieldSecrets(values)...)
+}
 
 // Wants reports whether one of the report files has a format.
 func (p *Publisher) Wants(format string) bool { return p.files.want(format) }
@@ -167,7 +170,7 @@ func (p *Publisher) outputWriter(m *model.Manifest) func(n int, line []byte) {
 		if bytes.IndexByte(line, '/') >= 0 { // whole secrets are gone, but a path may end inside one
 			line = []byte(p.run.Redact(string(line)))
 		}
-		line = p.Masks.RedactLine(line)
+		line = p.Masks.RedactLine(ids[n], line)
 		if p.wantsEvents() {
 			text := strings.ToValidUTF8(string(line), "\uFFFD")
 			p.writeEvent(runinfo.Event{Type: runinfo.EventOutput, ID: ids[n], Line: &text})
@@ -176,7 +179,7 @@ func (p *Publisher) outputWriter(m *model.Manifest) func(n int, line []byte) {
 			return
 		}
 		p.openSection(n)
-		p.Err.PrintOutput(prefixes[n], p.secretsForLog().RedactLine(line))
+		p.Err.PrintOutput(prefixes[n], p.EnvironSecrets.RedactLine(ids[n], line))
 	}
 }
 
@@ -189,7 +192,7 @@ func (p *Publisher) finished(n int, result *model.Result) {
 		p.progress.Repeat()
 	}
 	p.progress.Finished(n, result.Status == model.Failed)
-	shown := p.secretsForLog().RedactResource(r)
+	shown := p.EnvironSecrets.RedactResource(r)
 	isInLog := p.finishInJobLog(n, shown)
 	p.published[n] = true
 	p.writeEvent(runinfo.Event{Type: runinfo.EventResourceFinished, Resource: r})
@@ -279,7 +282,7 @@ func (p *Publisher) End(redactDeclared func(string) string) {
 		}
 	}
 	p.writeEvent(runinfo.Event{Type: runinfo.EventRunFinished, Report: r})
-	shown := p.secretsForLog().RedactReport(*r)
+	shown := p.EnvironSecrets.RedactReport(*r)
 	PrintProblems(p.Err, &shown, p.Quiet)
 	p.reports = append(p.reports, r)
 	if p.Output == "text" {

@@ -33,7 +33,7 @@ var Formats = []Format{
 	{Name: "junit", Render: JUnit, InFile: true, ForPeople: true},
 	{Name: "markdown", Render: Markdown, InFile: true, ForPeople: true},
 	{Name: "metrics", Render: Metrics, InFile: true, Follows: true},
-	{Name: "text", Render: Text},
+	{Name: "text", Render: Text, ForPeople: true},
 }
 
 // FindFormat returns the format of a name, and false when there is no such format.

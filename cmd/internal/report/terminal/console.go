@@ -8,6 +8,7 @@ import (
 	"io"
 	"os"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/charmbracelet/log"
@@ -76,6 +77,9 @@ type Console struct {
 	Progress   bool        // write a line for each resource that changed or failed
 	StatusArea *StatusArea // nil when the stream has none
 	quiet      bool
+
+	isFile    bool // it is redirected to a regular file
+	notesMask sync.Once
 }
 
 // NewConsole returns a console that writes to w. The logger gets a fixed palette
@@ -88,6 +92,7 @@ func NewConsole(w io.Writer, o Options) *Console {
 	if c.StatusArea != nil && !o.Quiet {
 		c.ShowAbove(c.StatusArea)
 	}
+	c.isFile = isRegularFile(w)
 	c.Progress = o.Verbose || c.Terminal && !o.Quiet
 	level := log.InfoLevel
 	switch {

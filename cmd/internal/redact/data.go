@@ -1,0 +1,48 @@
+package redact
+
+import (
+	"reflect"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// RedactData redacts, in place, the reports and all other exported strings that can be reached from pointer. A command
+// calls it before it formats its result for people, so that a new field or page needs no code for secrets. Redacting
+// the formatted text instead would miss a secret that the format has wrapped or shortened.
+func (s *Set) RedactData(pointer any) {
+	if s.current() != nil {
+		s.redactValue(reflect.ValueOf(pointer).Elem())
+	}
+}
+
+func (s *Set) redactValue(v reflect.Value) {
+	if !v.CanSet() { // a nil pointer, or an unexported field
+		return
+	}
+	if report, ok := v.Addr().Interface().(*model.Report); ok {
+		*report = s.RedactReport(*report)
+		return
+	}
+	switch v.Kind() {
+	case reflect.String:
+		v.SetString(s.Redact(v.String()))
+	case reflect.Pointer:
+		s.redactValue(v.Elem())
+	case reflect.Slice:
+		for i := range v.Len() {
+			s.redactValue(v.Index(i))
+		}
+	case reflect.Struct:
+		for i := range v.NumField() {
+			s.redactValue(v.Field(i))
+		}
+	case reflect.Map:
+		for key, value := range v.Seq2() {
+			copied := reflect.New(value.Type()).Elem()
+			copied.Set(value)
+			s.redactValue(copied)
+			v.SetMapIndex(key, copied)
+		}
+	default:
+	}
+}

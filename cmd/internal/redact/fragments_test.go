@@ -1,0 +1,55 @@
+package redact_test
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+
+	"github.com/settle-cm/settle/cmd/internal/redact"
+)
+
+func TestAPartlyHiddenSecretIsHiddenWhole(t *testing.T) {
+	var s redact.Set
+	s.Add("deploy:0a1b2c3d@registry")
+	for text, want := range map[string]string{
+		"as ***:0a1b2c3d@registry.": "as ***.",
+		"deploy:***@registry":       "***",
+		"***:0a1b2c3d@***":          "******",
+		"?u=***%3A0a1b2c3d&a":       "?u=***&a",
+		"deploy *** to registry":    "deploy *** to registry",
+	} {
+		if got := s.Redact(text); got != want {
+			t.Errorf("%q becomes %q, want %q", text, got, want)
+		}
+	}
+}
+
+func TestValuesAddedOneByOneCostLittle(t *testing.T) {
+	name := func(i int) string { return fmt.Sprintf("token-%d-end", i) }
+	count := func(values int) float64 {
+		return testing.AllocsPerRun(1, func() {
+			var s redact.Set
+			for i := range values {
+				s.Add(name(i))
+				text := name(i/2) + " " + name(i)
+				if got := s.Redact(text) + "," + string(s.Stream()([]byte(text), true)); got != "*** ***,*** ***" {
+					t.Fatalf("%q becomes %q", text, got)
+				}
+			}
+		})
+	}
+	if few, many := count(50), count(200); many > 8*few {
+		t.Errorf("50 values take %.0f allocations, and 200 take %.0f", few, many)
+	}
+}
+
+func TestListFieldSecrets(t *testing.T) {
+	got := redact.ListFieldSecrets([]string{
+		`{"user": "ana", "password": "a", "private_key": "b", "private_key_id": "id", "token_uri": "url"}`,
+		`[{"clientSecret": "c", "auths": {"host": {"auth": "d"}}, "token": {"type": "bearer"}}]`,
+		`{password: no JSON}`,
+	})
+	if want := []string{"a", "b", "c", "d"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}

@@ -1,0 +1,43 @@
+package redact
+
+import (
+	"encoding/json"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// secretField matches the name of a JSON field that usually contains a secret, such as private_key or clientSecret.
+var secretField = model.Pattern(`(?i)(token|secret|pass(word|wd|phrase)|(api|access|secret|private)[-_]?key|^auth)$`)
+
+// ListFieldSecrets returns the strings under names such as `password` in those secrets that are JSON documents. A command
+// often prints such a field alone, or the document in another layout.
+func ListFieldSecrets(secrets []string) (values []string) {
+	for _, text := range secrets {
+		var document any
+		if strings.Contains(text, "{") && json.Unmarshal([]byte(strings.TrimPrefix(text, "\uFEFF")), &document) == nil {
+			values = appendFieldSecrets(values, document, false)
+		}
+	}
+	slices.Sort(values)
+	return values
+}
+
+func appendFieldSecrets(values []string, node any, isSecret bool) []string {
+	switch node := node.(type) {
+	case string:
+		if isSecret {
+			values = append(values, node)
+		}
+	case []any:
+		for _, item := range node {
+			values = appendFieldSecrets(values, item, isSecret)
+		}
+	case map[string]any:
+		for name, field := range node {
+			values = appendFieldSecrets(values, field, secretField().MatchString(name))
+		}
+	}
+	return values
+}
