@@ -92,19 +92,20 @@ func (s *Set) redactAtCut(output string) string {
 	return s.hideEdges(output[:at[0]], false, true) + output[at[0]:at[1]] + s.hideEdges(output[at[1]:], true, false)
 }
 
-// minPiece is a length from which a line may be a piece of a longer line. providers/proc splits lines near 16 KiB.
-const minPiece = 15 << 10
+// continuation begins each further piece of a long line that providers/proc has split.
+const continuation = "..."
 
-// RedactLine is Redact for the next line of the output of source, such as a resource id. It also hides a secret that lies
-// across two pieces of a long line. It copies nothing if the set is empty.
-func (s *Set) RedactLine(source string, line []byte) []byte {
+// RedactLine is Redact for a line of output. It also hides a secret that lies across two pieces of a long line. It copies
+// nothing if the set is empty.
+func (s *Set) RedactLine(line []byte) []byte {
 	if s.current() == nil {
 		return line
 	}
-	isPiece := len(line) >= minPiece
-	_, followsPiece := s.splitSources.LoadAndDelete(source)
-	if isPiece {
-		s.splitSources.Store(source, true)
+	const minPiece = 15 << 10 // lines are split near 16 KiB
+	text, followsPiece := strings.CutPrefix(s.Redact(string(line)), continuation)
+	text = s.hideEdges(text, followsPiece, len(line) >= minPiece)
+	if followsPiece {
+		text = continuation + text
 	}
-	return []byte(s.hideEdges(s.Redact(string(line)), followsPiece, isPiece))
+	return []byte(text)
 }

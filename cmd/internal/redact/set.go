@@ -31,8 +31,6 @@ type Set struct {
 	fragments fragments
 	pending   []string // the values that are in no batch yet
 	newest    *batch
-
-	splitSources sync.Map // see RedactLine: the sources whose last line may continue
 }
 
 // Add adds values to the set, with their ListFieldSecrets. It does nothing to a nil Set.

@@ -50,8 +50,8 @@ func TestEachFormatOfEachCommandHidesSecrets(t *testing.T) {
 		{"apply", "check", true},
 		{"apply", "graph --run last", true},
 		{"apply", "owed", false},
-		{"apply", "undo --dry-run -v", true},
-		{"apply", "undo --yes", true},
+		{"apply", "undo --dry-run -v", false}, // an undo hides the whole command if its run had secrets
+		{"apply", "undo --yes", false},
 	} {
 		t.Run(c.command, func(t *testing.T) {
 			t.Parallel()

@@ -61,7 +61,7 @@ func (h *Hosts) Event(n int, e runinfo.Event) {
 	case e.Type == runinfo.EventOutput && e.Line != nil:
 		h.p.progress.HadOutput(n)
 		if line := []byte(*e.Line); h.p.showsOutput(e.ID, line) {
-			h.p.Err.PrintOutput(h.p.Err.LinePrefix(host+" "+e.ID), h.p.EnvironSecrets.RedactLine(host+" "+e.ID, line))
+			h.p.Err.PrintOutput(h.p.Err.LinePrefix(host+" "+e.ID), h.p.EnvironSecrets.RedactLine(line))
 		}
 	case e.Type != runinfo.EventResourceFinished || e.Resource == nil:
 		return

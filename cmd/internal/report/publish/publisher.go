@@ -38,7 +38,7 @@ type Options struct {
 	Columns int  // the width of standard output; 0 when it is no terminal
 
 	JoinsConverged bool            // as in render.Options
-	Printed        map[string]bool // the same
+	Printed        map[string]bool // see render.Options
 
 	JobLog      runinfo.LogOptions
 	SendLog     func(runinfo.LogEntry) // on a host of a run over ssh, it gets the job log in place of Err; else nil
@@ -170,7 +170,7 @@ func (p *Publisher) outputWriter(m *model.Manifest) func(n int, line []byte) {
 		if bytes.IndexByte(line, '/') >= 0 { // whole secrets are gone, but a path may end inside one
 			line = []byte(p.run.Redact(string(line)))
 		}
-		line = p.Masks.RedactLine(ids[n], line)
+		line = p.Masks.RedactLine(line)
 		if p.wantsEvents() {
 			text := strings.ToValidUTF8(string(line), "\uFFFD")
 			p.writeEvent(runinfo.Event{Type: runinfo.EventOutput, ID: ids[n], Line: &text})
@@ -179,7 +179,7 @@ func (p *Publisher) outputWriter(m *model.Manifest) func(n int, line []byte) {
 			return
 		}
 		p.openSection(n)
-		p.Err.PrintOutput(prefixes[n], p.EnvironSecrets.RedactLine(ids[n], line))
+		p.Err.PrintOutput(prefixes[n], p.EnvironSecrets.RedactLine(line))
 	}
 }
 
