@@ -158,7 +158,7 @@ func (l *loaded) noteEarlyFact(all []model.Resource, r *model.Resource) {
 	if !isFact || reader.IsLate() {
 		return
 	}
-	if isCommand := r.Spec.About().Guarded; isCommand {
+	if r.Spec.About().Guarded { // set for a fact with `command`, which may not need what the required command does
 		return
 	}
 	for _, e := range r.Upstream {

@@ -37,8 +37,8 @@ type SavedPlan struct {
 
 	Sources PlannedFiles `json:"sources,omitempty"` // keyed sums of About.Sources, by path as in Files
 
-	// These have keyed sums of the files under `inputs`, by the keyed sum of each path or pattern: as committed in git, and
-	// as in the work tree. They are empty without git.
+	// These map each path or pattern under `inputs` to its files: as committed in git, and as in the work tree. Keys and
+	// values are keyed sums. Both maps are empty without git.
 	CommittedInputs map[string]string `json:"committed_inputs,omitempty"`
 	PresentInputs   map[string]string `json:"present_inputs,omitempty"`
 

@@ -10,7 +10,7 @@ import (
 )
 
 // startsShell matches a command line that passes a script to a shell, such as sh -ec '…'.
-var startsShell = model.Pattern(`sh\s+(-\w+\s+)*-\w*c\s`)
+var startsShell = model.Pattern(`sh\s+(-\w+\s+(\w+\s+)?)*-\w*c\s`)
 
 // NoteShellVariables adds a note for ${NAME} in a shell command of body, if the manifest declares NAME and neither the
 // script nor its environment sets it. The shell expands it to nothing, so rm -rf releases/${old} deletes every release.

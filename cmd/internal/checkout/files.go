@@ -60,12 +60,12 @@ func listFiles(ctx context.Context, top string, patterns []inputPattern) ([]*fil
 	if err != nil {
 		return nil, err
 	}
-	isNoInput := func(f *file) bool {
+	isUnmatched := func(f *file) bool {
 		return !slices.ContainsFunc(patterns, func(p inputPattern) bool { return p.matches(f) })
 	}
-	files := slices.DeleteFunc(slices.Collect(maps.Values(all)), isNoInput)
+	files := slices.DeleteFunc(slices.Collect(maps.Values(all)), isUnmatched)
 	slices.SortFunc(files, func(a, b *file) int { return strings.Compare(a.name, b.name) })
-	return files, hashEdited(ctx, top, slices.DeleteFunc(edited, isNoInput))
+	return files, hashEdited(ctx, top, slices.DeleteFunc(edited, isUnmatched))
 }
 
 // gitQuoting escapes a file name for use between double quotes in git's input.

@@ -97,11 +97,11 @@ func (p inputPattern) matches(f *file) bool {
 	return below == p.rest || inputs.Match(p.rest, below, f.isSubmodule) && !p.skipsHidden(below)
 }
 
-// skipsHidden reports whether name has a hidden element that only a leading wildcard of p matches. Such a file is no input.
+// skipsHidden reports whether name has a hidden element that only a leading wildcard of p matches. As in a shell, such a file is skipped.
 func (p inputPattern) skipsHidden(name string) bool {
 	for element := range strings.SplitSeq(name, "/") {
-		spellsDot := func(part string) bool { return strings.IndexAny(part, "*?") != 0 && inputs.Match(part, element, false) }
-		if strings.HasPrefix(element, ".") && !slices.ContainsFunc(strings.Split(p.rest, "/"), spellsDot) {
+		matchesExplicitly := func(part string) bool { return strings.IndexAny(part, "*?") != 0 && inputs.Match(part, element, false) }
+		if strings.HasPrefix(element, ".") && !slices.ContainsFunc(strings.Split(p.rest, "/"), matchesExplicitly) {
 			return true
 		}
 	}

@@ -11,16 +11,15 @@ import (
 // noteMissingDirs returns a note for each planned command whose `cwd` does not exist, unless an earlier change may create
 // it. An earlier command or package may create anything, also without a declared dependency.
 func noteMissingDirs(m *model.Manifest, planned []model.Result) (notes []model.Problem) {
-	var changed []string // the paths of the earlier changes
+	var changed, trees []string // the paths of the earlier changes, with and without plain directories
 	for _, n := range m.Order {
 		r := &m.Resources[n]
 		if !isDue(planned[n].Status) || r.Removal {
 			continue
 		}
 		about := r.Spec.About()
-		mayCreate := func(path string) bool { return disk.IsWithin(path, about.Cwd) || disk.IsWithin(about.Cwd, path) }
 		switch {
-		case about.Surroundings.Cwd != "" && isMissing(about.Cwd) && !slices.ContainsFunc(changed, mayCreate):
+		case about.Surroundings.Cwd != "" && isMissing(about.Cwd) && !mayCreate(about.Cwd, changed, trees):
 			notes = append(notes, model.Problem{Pos: r.Pos, ID: r.ID(), Property: "cwd", Note: true, Advice: model.Advice{
 				Message:    about.Surroundings.Cwd + " does not exist, and no earlier resource creates it",
 				Suggestion: "correct the path, or create the directory first",
@@ -29,12 +28,22 @@ func noteMissingDirs(m *model.Manifest, planned []model.Result) (notes []model.P
 			return notes
 		}
 		for _, claim := range r.Objects {
-			if claim.Kind == model.ObjectPath && claim.Role != model.RoleNeeds {
-				changed = append(changed, claim.Name)
+			if claim.Kind != model.ObjectPath || claim.Role == model.RoleNeeds {
+				continue
+			}
+			changed = append(changed, claim.Name)
+			if isPlainDir := r.Footprint.Directory && len(about.Sources) == 0; !isPlainDir {
+				trees = append(trees, claim.Name)
 			}
 		}
 	}
 	return notes
+}
+
+// mayCreate reports whether dir contains one of the changed paths, or lies within one of the trees.
+func mayCreate(dir string, changed, trees []string) bool {
+	return slices.ContainsFunc(changed, func(path string) bool { return disk.IsWithin(path, dir) }) ||
+		slices.ContainsFunc(trees, func(tree string) bool { return disk.IsWithin(dir, tree) })
 }
 
 func isMissing(path string) bool {

@@ -12,8 +12,10 @@ var (
 	scriptToken = model.Pattern(`(?s)\\.|(?:^|\s)#[^\n]*|'[^']*'|"(?:\\.|[^"\\])*"|\$\{\w+\}`)
 	// bracedVariable matches an escaped character or ${NAME}.
 	bracedVariable = model.Pattern(`\\.|\$\{(\w+)\}`)
-	// assignment matches the ways in which a script sets variables. One group has their names.
-	assignment = model.Pattern(`(?:^|[\s;&|({'"])(\w+)[+:]?=|\b(?:for|select|printf -v)\s+(\w+)|\b(?:read|getopts|mapfile|readarray)\s([^;&|<\n]*)`)
+	// assignment matches a command that sets variables. Its groups have the names, or words of the form NAME=VALUE.
+	assignment = model.Pattern(`(?:^|[\n;&|(){'])\s*(?:(?:if|then|else|while|until|do)\s+)*` + // the start of a command
+		`(?:(?:export|local|readonly|declare|typeset)\s+(?:-\w+\s+)*)?((?:\w+[+:]?=[^\s;&|]*[ \t]*)*)` +
+		`(?:(?:for|select|printf -v)\s+(\w+)|(?:read|getopts|mapfile|readarray)\s([^;&|<\n]*))?`)
 )
 
 // FindUnsetInScript returns the declared variables that a shell script reads as ${NAME}, and does not set. If isQuoted is
@@ -30,12 +32,19 @@ func (n Names) FindUnsetInScript(script string, isQuoted bool) (names []string) 
 	if len(names) == 0 {
 		return nil
 	}
-	isSet := map[string]bool{}
-	for _, match := range assignment().FindAllStringSubmatch(script, -1) {
-		for name := range strings.FieldsSeq(match[1] + match[2] + match[3]) {
-			isSet[name] = true
-		}
-	}
+	isSet := findAssigned(script)
 	slices.Sort(names)
 	return slices.DeleteFunc(slices.Compact(names), func(name string) bool { return isSet[name] })
+}
+
+// findAssigned returns the set of the variables that a script sets. An argument such as make's old=1 sets nothing.
+func findAssigned(script string) map[string]bool {
+	isSet := map[string]bool{}
+	for _, match := range assignment().FindAllStringSubmatch(script, -1) {
+		for word := range strings.FieldsSeq(strings.Join(match[1:], " ")) {
+			name, _, _ := strings.Cut(word, "=")
+			isSet[strings.TrimRight(name, "+:")] = true
+		}
+	}
+	return isSet
 }

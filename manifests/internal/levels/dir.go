@@ -160,7 +160,7 @@ func (d *Dir) noteOtherFormat(name string, all []string) {
 		return
 	}
 	if d.Hierarchy.mayHold(level) && !d.Hierarchy.isOutsideEnums(level) {
-		d.Sink.Note(d.Problem(d.at, parse.Quote(path)+" is not read", "write its values as YAML in "+level+".yaml, or move it to another directory"))
+		d.Sink.Note(d.Problem(d.at, parse.Quote(path)+" is not read", "write its values as YAML in "+filepath.Join(d.show, level)+".yaml, or move it to another directory"))
 	}
 }
 

@@ -28,7 +28,7 @@ func TestOwedListsRefreshesAndUnfinished(t *testing.T) {
 			"exec#s        refresh owed   by exec#p since run 1\n" +
 				"exec#lost     refresh owed   because the state was missing in run 1\n" +
 				"exec#old      refresh owed   by exec#p since run 1, is now exec#new\n" +
-				`exec#gone\n   refresh owed   by exec#p since run 2; it is gone from the manifest: settle forget 'exec#gone\n'` + "\n" +
+				`exec#gone\n   refresh owed   by exec#p since run 2; it is gone from the manifest: give a renamed resource this name as alias, or run settle forget 'exec#gone\n'` + "\n" +
 				"exec#m        unfinished     by run 3: it runs again, even if its creates paths exist\n"},
 	}
 	for _, row := range rows {

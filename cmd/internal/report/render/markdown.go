@@ -66,7 +66,7 @@ func (m *markdownReport) report(r *model.Report, isLast bool) {
 	for _, p := range r.Problems {
 		m.block("- "+code(p.String())+"\n", 0)
 	}
-	// Failures and diffs must leave room for the tables and for later reports, but at most half of it.
+	// Failures and diffs leave room for the tables and for later reports, up to half of the remaining bytes.
 	half, needed := m.left/2, math.MaxInt
 	counted := findCounted(r, Options{}, nil)
 	if isLast {

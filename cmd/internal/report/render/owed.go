@@ -42,7 +42,7 @@ func Owed(owed []OwedRefresh, unfinished []Unfinished, columns int) []byte {
 		case d.Now != "":
 			note += ", is now " + d.Now
 		case d.Orphan:
-			note += "; it is gone from the manifest: settle forget " + shelltext.Quote(d.ID)
+			note += "; it is gone from the manifest: give a renamed resource this name as alias, or run settle forget " + shelltext.Quote(d.ID)
 		}
 		rows = append(rows, []string{d.ID, "refresh owed", note})
 	}

@@ -21,12 +21,14 @@ func MoveUnfinished(whole *model.Manifest, memory *model.Memory) (records []mode
 			continue
 		}
 		isOwed := func(o model.OwedRefresh) bool { return o.ID == id }
-		if successor := findCreator(whole, memory.LeftPaths[id]); successor != "" {
-			records = append(records, copyUnfinished(memory, id, successor)...)
-		} else if len(memory.LeftPaths[id]) > 0 || slices.ContainsFunc(memory.Owed, isOwed) {
+		successors := listCreators(whole, memory.LeftPaths[id])
+		if len(successors) == 0 && (len(memory.LeftPaths[id]) > 0 || slices.ContainsFunc(memory.Owed, isOwed)) {
 			continue // a later manifest may have the path or the name again
 		}
-		records = append(records, model.Record{Kind: model.RecordForget, ID: id}) // last, so that a cut journal loses nothing
+		for _, successor := range successors {
+			records = append(records, copyUnfinished(memory, id, successor)...)
+		}
+		records = append(records, model.Record{Kind: model.RecordForget, ID: id}) // last, so that a truncated journal loses nothing
 		delete(memory.Unfinished, id)
 		delete(memory.LeftPaths, id)
 		memory.Owed = slices.DeleteFunc(slices.Clone(memory.Owed), isOwed)
@@ -35,20 +37,24 @@ func MoveUnfinished(whole *model.Manifest, memory *model.Memory) (records []mode
 	return records
 }
 
-// findCreator returns the id of the first enabled command that has one of the paths under `creates`, or "". sums are
+// listCreators returns, for each of the paths, the id of the first enabled command that has it under `creates`. sums are
 // results of model.Creates.Sum.
-func findCreator(whole *model.Manifest, sums []string) string {
+func listCreators(whole *model.Manifest, sums []string) (ids []string) {
+	sums = slices.Clone(sums)
 	for _, n := range whole.Order {
 		r := &whole.Resources[n]
 		creates := r.Footprint.Creates
 		if _, lacksFact := r.Spec.(*model.Waiting); lacksFact || creates == nil || r.Off != "" {
 			continue
 		}
-		if slices.ContainsFunc(creates.List(), func(path string) bool { return slices.Contains(sums, creates.Sum(path, false)) }) {
-			return r.ID()
+		for _, path := range creates.List() {
+			if at := slices.Index(sums, creates.Sum(path, false)); at >= 0 {
+				ids = append(ids, r.ID())
+				sums = slices.Delete(sums, at, at+1)
+			}
 		}
 	}
-	return ""
+	return slices.Compact(ids)
 }
 
 // copyUnfinished returns the records that copy a failed attempt, its process and its pending refreshes to another id. It

@@ -56,7 +56,7 @@ func (s *Supervisor) review(ctx context.Context, found *undo.Hold, all undo.Hold
 	outlook := s.planHeld(ctx, h)
 	h.isUnsure = outlook.Edits.IsUnknown && h.strict == nil
 	outlook.Holds = all
-	if stored.EndsByInputs() {
+	if s.comparesInputs(stored) {
 		outlook.Inputs = s.sumInitialInputs(ctx)
 	}
 	if changes := h.listStrictlyHeld(ctx, outlook.Planned); changes != nil {

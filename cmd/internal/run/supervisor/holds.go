@@ -92,7 +92,7 @@ func (s *Supervisor) saveHolds(ctx context.Context, added undo.Holds) error {
 		if hold == nil {
 			continue
 		}
-		if hold.EndsByInputs() {
+		if s.comparesInputs(hold) {
 			hold.KeepInputs(s.hashInputs(ctx))
 		}
 		kept = append(kept, hold)

@@ -24,3 +24,9 @@ func (s *Supervisor) sumInitialInputs(ctx context.Context) map[string]checkout.I
 func (s *Supervisor) hashInputs(ctx context.Context) undo.TrackedInputs {
 	return s.digester().HashInputs(s.sumInitialInputs(ctx), s.run.Project.SumInputs(context.WithoutCancel(ctx)))
 }
+
+// comparesInputs reports whether an edited input can end the hold in this run. The edit may not be the fix, so the run must
+// be able to roll back again, which a run with --only or tags cannot.
+func (s *Supervisor) comparesInputs(hold *undo.Hold) bool {
+	return hold.EndsByInputs() && s.mayUndoItself() && s.run.Selection.SelectsAll()
+}

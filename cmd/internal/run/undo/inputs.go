@@ -32,8 +32,8 @@ func (d Digester) HashInputs(moments ...map[string]checkout.InputSums) TrackedIn
 // also verifies the next attempt.
 func (h *Hold) EndsByInputs() bool { return h.Cause != nil && !h.IsOfFailure && !h.followsLockOut() }
 
-// KeepInputs adds the inputs at the end of a run to those that do not end the hold. Of the earlier digests it keeps only
-// the first, which a fresh checkout of the rolled-back commit has.
+// KeepInputs adds the digests of a run that has kept the hold to h.Inputs. Of the earlier digests it keeps only the
+// first, which a fresh checkout of the rolled-back commit has.
 func (h *Hold) KeepInputs(now TrackedInputs) {
 	kept := TrackedInputs{}
 	maps.Copy(kept, h.Inputs)
@@ -82,16 +82,16 @@ func (h *Hold) listProducers(whole *model.Manifest) (producers []*model.Resource
 	return producers
 }
 
-// readsOutput reports whether r reads a file that its dependency on declares. e.By is not enough, because `require`
+// readsOutput reports whether r reads a file that its dependency declares. e.By is not enough, because `require`
 // replaces the implicit dependency.
-func readsOutput(r *model.Resource, e model.Edge, on *model.Resource) bool {
+func readsOutput(r *model.Resource, e model.Edge, dependency *model.Resource) bool {
 	if e.By == model.ByInputs || e.By == model.BySource {
 		return true
 	}
-	if on.Footprint.Creates == nil {
+	if dependency.Footprint.Creates == nil {
 		return false
 	}
-	for _, path := range on.Footprint.Creates.List() {
+	for _, path := range dependency.Footprint.Creates.List() {
 		for _, read := range r.Footprint.Reads {
 			if disk.IsWithin(read.Path, path) || read.Match != nil && read.Match(path, false) {
 				return true

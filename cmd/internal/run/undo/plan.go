@@ -79,7 +79,7 @@ func NoteBlocked(resources []model.Resource, results []model.Result) []model.Pro
 	blocked := selectRelated(reversible, blocking, edges)
 	return []model.Problem{{Note: true, Advice: model.Advice{
 		Message:    "the undo of " + model.ListPaths(blocked) + " would not run, because there is no undo for " + model.ListPaths(blocking),
-		Suggestion: "give a build or a test undo: skip",
+		Suggestion: "add undo: skip to a command that only builds or tests",
 	}}}
 }
 
