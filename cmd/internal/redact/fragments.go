@@ -92,7 +92,7 @@ func (s *Set) redactAtCut(output string) string {
 	return s.hideEdges(output[:at[0]], false, true) + output[at[0]:at[1]] + s.hideEdges(output[at[1]:], true, false)
 }
 
-// continuation begins each further piece of a long line that providers/proc has split.
+// continuation is printed on both sides of the place where providers/proc has split a long line.
 const continuation = "..."
 
 // RedactLine is Redact for a line of output. It also hides a secret that lies across two pieces of a long line. It copies
@@ -103,7 +103,11 @@ func (s *Set) RedactLine(line []byte) []byte {
 	}
 	const minPiece = 15 << 10 // lines are split near 16 KiB
 	text, followsPiece := strings.CutPrefix(s.Redact(string(line)), continuation)
-	text = s.hideEdges(text, followsPiece, len(line) >= minPiece)
+	text, hasMark := strings.CutSuffix(text, continuation)
+	text = s.hideEdges(text, followsPiece, hasMark && len(line) >= minPiece)
+	if hasMark {
+		text += continuation
+	}
 	if followsPiece {
 		text = continuation + text
 	}
