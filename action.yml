@@ -73,6 +73,7 @@ runs:
       shell: bash
       run: | # setup-go puts its Go first in PATH, so keep a way to that of the job
         awk '$1 == "go" { split($2, v, "."); print "version=" v[1] "." v[2] }' "$GITHUB_ACTION_PATH/go.mod" >>"$GITHUB_OUTPUT"
+        echo "toolchain=${GOTOOLCHAIN-}" >>"$GITHUB_OUTPUT"
         mkdir -p "$RUNNER_TEMP/settle-go"
         for name in go gofmt; do
           own=$RUNNER_TEMP/settle-go/$name
@@ -81,7 +82,7 @@ runs:
           fi
         done
     - if: steps.get.outputs.from == 'source'
-      uses: actions/setup-go@d35c59abb061a4a6fb18e82ac0862c26744d6ab5 # v5.5.0
+      uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
       with:
         go-version: ${{ steps.go.outputs.version }}
         check-latest: true # the newest patch
@@ -89,7 +90,14 @@ runs:
     - if: steps.get.outputs.from == 'source'
       shell: bash
       run: |
-        go build -C "$GITHUB_ACTION_PATH" -o "$RUNNER_TEMP/settle-bin/settle" ./cmd/settle
+        unset GOOS GOARCH # the job may compile for another system
+        GOTOOLCHAIN=local go build -C "$GITHUB_ACTION_PATH" -o "$RUNNER_TEMP/settle-bin/settle" ./cmd/settle
+    - if: always() && steps.go.outputs.version != ''
+      shell: bash
+      env:
+        TOOLCHAIN: ${{ steps.go.outputs.toolchain }}
+      run: | # setup-go has set GOTOOLCHAIN for the whole job. A step cannot unset it, but Go ignores an empty value
+        echo "GOTOOLCHAIN=$TOOLCHAIN" >>"$GITHUB_ENV"
         echo "$RUNNER_TEMP/settle-go" >>"$GITHUB_PATH"
     - id: state
       if: inputs.state-key != ''
@@ -109,14 +117,14 @@ runs:
         printf %s "$STATE_KEY" >"$last"
     - id: restore
       if: inputs.state-key != ''
-      uses: actions/cache/restore@5a3ec84eff668545956fd18022155c47e93e2684 # v4.2.3
+      uses: actions/cache/restore@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
       with:
         path: .settle-state
         key: ${{ steps.state.outputs.key }}
         restore-keys: ${{ steps.state.outputs.prefix }}
     - id: older # version 0.1 saved settle-KEY-RUN-ATTEMPT; a digit after the key leaves most longer keys out
       if: inputs.state-key != '' && steps.restore.outputs.cache-matched-key == ''
-      uses: actions/cache/restore@5a3ec84eff668545956fd18022155c47e93e2684 # v4.2.3
+      uses: actions/cache/restore@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
       with:
         path: .settle-state
         key: settle-${{ inputs.state-key }}-${{ github.run_id }}-${{ github.run_attempt }}
@@ -150,7 +158,7 @@ runs:
           echo "key=settle.plan.$STATE_KEY.$(cksum <"$PLAN" | awk '{ print $1 "." $2 }')" >>"$GITHUB_OUTPUT"
         fi
     - if: steps.wanted.outputs.key != ''
-      uses: actions/cache/restore@5a3ec84eff668545956fd18022155c47e93e2684 # v4.2.3
+      uses: actions/cache/restore@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
       with:
         path: .settle-state/.key
         key: ${{ steps.wanted.outputs.key }}
@@ -176,7 +184,7 @@ runs:
         # The runner reads stdout and stderr separately. As one stream, the lines of the log keep their order.
         exec settle "$COMMAND" ${PLAN:+"$saved=$PLAN"} $ARGS $MANIFEST 2>&1
     - if: always() && steps.state.outputs.key != '' && inputs.command == 'apply'
-      uses: actions/cache/save@5a3ec84eff668545956fd18022155c47e93e2684 # v4.2.3
+      uses: actions/cache/save@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
       with:
         path: .settle-state
         key: ${{ steps.state.outputs.key }}
@@ -191,7 +199,7 @@ runs:
           echo "key=settle.plan.$STATE_KEY.$(cksum <"$PLAN" | awk '{ print $1 "." $2 }')" >>"$GITHUB_OUTPUT"
         fi
     - if: always() && steps.planned.outputs.key != ''
-      uses: actions/cache/save@5a3ec84eff668545956fd18022155c47e93e2684 # v4.2.3
+      uses: actions/cache/save@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
       with:
         path: .settle-state/.key
         key: ${{ steps.planned.outputs.key }}

@@ -58,10 +58,12 @@ func (p *project) ignoreMissingState() {
 
 func testBuildLeavesTheJobItsGo(t *testing.T, p *project) {
 	t.Helper()
-	p.shell(`cd /srv/runners/bin; printf '#!/bin/sh\necho own Go >>/srv/ci/programs\n' >go; chmod +x go`)
+	p.shell(`cd /srv/runners/bin; printf '#!/bin/sh\necho own Go $GOTOOLCHAIN $GOOS >>/srv/ci/programs\n' >go; chmod +x go`)
 	build := settleStep("command: validate, version: source") + "- run: go version\n"
-	r := p.job(push, build, build).mustPass()
-	if got := p.shell("cat /srv/ci/programs"); got != strings.Repeat("built settle: validate settle.yaml\nown Go\n", 2) {
+	const configure = "- run: printf '%s\\n' GOTOOLCHAIN=go1.25.0 GOOS=windows GOARCH=arm64 >>$GITHUB_ENV\n"
+	const built = "built settle: validate settle.yaml\n"
+	r := p.job(push, build, configure, build).mustPass()
+	if got := p.shell("cat /srv/ci/programs"); got != built+"own Go\n"+built+"own Go go1.25.0 windows\n" {
 		t.Errorf("these programs have run:\n%s\n%s", got, r.log)
 	}
 }

@@ -1,5 +1,5 @@
 name: set up Go
-description: Stands in for actions/setup-go, which puts its Go first in PATH for the rest of the job
+description: Stands in for actions/setup-go, which puts its Go first in PATH and sets GOTOOLCHAIN for the rest of the job
 inputs:
   go-version: {description: "a version without its patch, such as 1.26"}
   check-latest: {description: whether to get the newest patch}
@@ -13,3 +13,4 @@ runs:
       run: |
         [[ $WANTED =~ ^1\.[0-9]+\ true$ ]] || { echo "setup-go: \"$WANTED\" does not select the newest patch"; exit 1; }
         echo "$GITHUB_ACTION_PATH" >>"$GITHUB_PATH"
+        echo GOTOOLCHAIN=local >>"$GITHUB_ENV"
