@@ -65,7 +65,7 @@ func (s Store) checkContents() error {
 func (s Store) prepareDir() error {
 	err := makeParents(s.Dir)
 	if err == nil {
-		err = makeDir(s.Dir)
+		err = makeStateDir(s.Dir)
 	}
 	if err != nil {
 		return s.explain("make state directory", s.Dir, err)
