@@ -2,6 +2,7 @@ package main
 
 import (
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/health"
 	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
@@ -39,15 +40,23 @@ func (c *owedCommand) run(a *app) []exit.Ending {
 	if snap.Active != nil {
 		a.err.Info("an apply is running: what is owed may change")
 	}
+	if snap.Outdated != nil {
+		a.err.Warn(health.OutdatedState + ": any subscriber may be owed a refresh; apply with --on-missing-state refresh")
+	}
+	isKnown := !snap.Lost && snap.Outdated == nil
 	if whole {
 		state.MoveUnfinished(o.Manifest, &memory)
 	}
 	refreshes, unfinished := render.ListOwed(&memory, o.Manifest, whole)
 	if c.Output == "json" {
-		a.print(render.Document(map[string][]render.OwedRefresh{"owed": refreshes}))
-	} else if len(refreshes)+len(unfinished) > 0 || !others && !snap.Lost {
+		document := map[string]any{"owed": refreshes}
+		if snap.Outdated != nil {
+			document["outdated"] = true
+		}
+		a.print(render.Document(document))
+	} else if len(refreshes)+len(unfinished) > 0 || !others && isKnown {
 		a.print(render.Owed(refreshes, unfinished, a.columns))
-	} else if !snap.Lost { // what a lost journal owed is not known
+	} else if isKnown {
 		a.say("nothing is owed in " + o.Report.State.Dir)
 	}
 	return []exit.Ending{o.end}

@@ -27,6 +27,7 @@ const (
 	renamedDir
 
 	journalFile
+	outdatedFile
 	holderFile
 	pauseOfOne
 	runsDir
@@ -58,6 +59,7 @@ var layout = [...]row{
 	KeptHomes:  {name: ".kept-homes"},
 
 	journalFile:      {name: "journal"},
+	outdatedFile:     {name: "outdated"}, // written by the GitHub action
 	holderFile:       {name: "lock"},
 	pauseOfOne:       {name: "paused"},
 	runsDir:          {name: "runs", isDir: true},    // RUN.json is the report of a run

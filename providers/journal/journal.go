@@ -51,6 +51,8 @@ type Snapshot struct {
 	Lost   bool    // it does not, and there are reports of earlier runs
 	Active *Holder // the process that holds the lock now, nil without one
 
+	Outdated *Outdated // nil unless the state of the last apply was not saved
+
 	store    Store
 	records  []model.Record
 	size     int64 // of the journal's whole lines
@@ -93,7 +95,7 @@ func (s Store) read() (*Snapshot, error) {
 		records, good, err := decode(path, text)
 		if err == nil {
 			found := model.HasState(records)
-			return &Snapshot{Found: found, Lost: !found && s.hasReports(), store: s, records: records, size: int64(good), position: endPosition(text[:good])}, nil
+			return &Snapshot{Found: found, Lost: !found && s.hasReports(), Outdated: s.readOutdated(), store: s, records: records, size: int64(good), position: endPosition(text[:good])}, nil
 		}
 		if attempt == 3 {
 			return nil, err
@@ -132,14 +134,14 @@ func (p *Snapshot) Memory() model.Memory {
 
 // Position identifies the end of the journal that was read. Every apply and every
 // forget changes it, and no two journals share one.
-func (p *Snapshot) Position() string { return p.position }
+func (p *Snapshot) Position() string { return p.position + p.Outdated.formatSuffix() }
 
 // LastChange is model.LastChange of the journal. It is "" while a run goes on.
 func (p *Snapshot) LastChange() string {
 	if p.Active != nil {
 		return ""
 	}
-	return model.LastChange(p.records)
+	return model.LastChange(p.records) + p.Outdated.formatSuffix()
 }
 
 // Runs returns the history, oldest run first.

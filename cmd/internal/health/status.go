@@ -25,6 +25,9 @@ const (
 	HostWrongMachine HostState = "mistaken" // the wrong machine was reached; replaces any other state
 )
 
+// OutdatedState is the message for a state that has the marker journal.Outdated.
+const OutdatedState = "the state of the last apply was not saved"
+
 // Status is the result of `settle status` for one host, and its JSON output.
 type Status struct {
 	Host     string    `json:"host"`
@@ -53,6 +56,7 @@ type Status struct {
 	Pause          *journal.Pause   `json:"pause,omitempty"`
 	Owed           []string         `json:"owed,omitempty"`     // ids of the resources with a pending refresh
 	Repaired       []string         `json:"repaired,omitempty"` // ids of resources whose drift was corrected in the last 24 hours
+	IsOutdated     bool             `json:"outdated,omitempty"` // see OutdatedState
 	IsOutOfService bool             `json:"out_of_service,omitempty"`
 	NeedsReboot    bool             `json:"reboot_due,omitempty"`
 	Timer          *TimerStatus     `json:"timer,omitempty"`
@@ -83,7 +87,7 @@ func (h *Status) NeedsAttention() bool {
 	switch {
 	case h.ExitCode != exit.OK, h.DisplayState() == HostFaulty:
 		return true
-	case h.KnownAs != "", h.Twin != "", len(h.DifferingFacts) > 0:
+	case h.KnownAs != "", h.Twin != "", len(h.DifferingFacts) > 0, h.IsOutdated:
 		return true
 	}
 	return h.Timer != nil && h.Timer.State != TimerOK

@@ -22,7 +22,7 @@ func (j *Request) readFactsEarly(ctx context.Context, l *project.Loaded) {
 	if l.Refused != nil || len(l.Facts.Unread) == 0 {
 		return
 	}
-	memory, ok := j.peekState(l)
+	memory, lost, ok := j.peekState(l)
 	preview := func(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {
 		t.Ask.Recall = l.Guards.Recall
 		t.Ask.IsAside = l.HasAssumedFacts() // no reload may follow, so types must not reuse what they read before the lock
@@ -31,6 +31,7 @@ func (j *Request) readFactsEarly(ctx context.Context, l *project.Loaded) {
 	for goesOn := ok; goesOn && l.Refused == nil; {
 		l.Facts.MoveRefreshes(l.Whole, memory.Owed, &memory, "")
 		state.MoveUnfinished(l.Whole, &memory)
+		lost.update(l.Whole, &memory)
 		memory.Owe(oweByHand(l.Whole, j.Refresh, l.Report.Run))
 		readable, required := l.Facts.ListReadable(j.saved)
 		var planned []model.Result
@@ -50,19 +51,22 @@ func (j *Request) readFactsEarly(ctx context.Context, l *project.Loaded) {
 
 // peekState reads the state without locking it. ok is false if the state is unreadable, or if an apply would find it locked
 // or paused.
-func (j *Request) peekState(l *project.Loaded) (memory model.Memory, ok bool) {
+func (j *Request) peekState(l *project.Loaded) (memory model.Memory, lost *recovery, ok bool) {
 	store, err := l.LocateState(j.StateDir)
 	if err != nil || j.NoState || l.Manifest.Identity == "" {
-		return model.Replay(nil), true
+		return model.Replay(nil), nil, true
 	}
 	snap, err := store.Read()
 	pause, _ := store.Paused(time.Now()) // the run itself reports an error later
 	if err != nil || j.Mode == mode.Apply && j.saved == nil && (snap.Active != nil || pause != nil) {
-		return memory, false
+		return memory, nil, false
 	}
 	l.InputFiles.Load = store.ReadInputs
 	j.lookedAt = entry.Put(j.lookedAt, l, snap.Position())
-	return snap.Memory(), true
+	if snap.Outdated != nil { // a fact must wait for the commands that the recovery repeats
+		lost = j.newRecovery(l, snap.Found, snap.Outdated)
+	}
+	return snap.Memory(), lost, true
 }
 
 // readFacts reads the facts that are ready after a pass, and reloads the manifest with them. If either step fails, the
@@ -75,8 +79,9 @@ func (r *run) readFacts(ctx context.Context, ready []string) {
 		l.Facts.FailUnread(l.Whole, err)
 	}
 	unfollowed := r.state.Append(r.state.updateForNames(l, true), false)
+	unrecovered := r.state.recordRecovery(l)
 	unsaved := r.saveClaims()
-	r.err = errors.Join(unfollowed, unsaved)
+	r.err = errors.Join(unfollowed, unrecovered, unsaved)
 }
 
 // updateForNames updates the state for resources whose names have changed: corrected commands, and names with a fact that

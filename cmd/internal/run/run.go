@@ -173,6 +173,9 @@ func (r *run) admit(ctx context.Context) *exit.Refusal {
 	if err := r.state.Append(r.state.factRecords, false); err != nil {
 		return state.Refuse(err)
 	}
+	if err := r.state.recordRecovery(r.l); err != nil {
+		return state.Refuse(err)
+	}
 	if err := r.saveClaims(); err != nil {
 		return state.Refuse(err)
 	}

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/health"
 	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/project/argfiles"
 	"github.com/settle-cm/settle/cmd/internal/run/state"
@@ -87,6 +88,9 @@ func (j *Request) checkSavedPlan(l *project.Loaded, known *runState) *exit.Refus
 	place := known.journalPosition
 	if j.saved.LastChange != "" && j.saved.LastChange == known.lastChange { // the runs since then had nothing to do
 		place = j.saved.Position
+	}
+	if known.outdated != nil && j.saved.Position != place {
+		return j.refuseStale(health.OutdatedState)
 	}
 	if what := l.Facts.DescribeChanges(j.saved, j.saved.Hash == sum(l.Manifest.Hash), sum); what != "" && j.saved.Position == place {
 		return j.refuseStale(what)

@@ -1,7 +1,6 @@
 package run
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"os"
@@ -31,6 +30,9 @@ type runState struct {
 	lastChange  string         // see model.SavedPlan
 	factRecords []model.Record // records from updateForNames; a refused run must not write them
 	refusal     *model.Problem // a plan's first "apply will refuse" warning
+
+	outdated *journal.Outdated // nil unless the state of the last apply was not saved
+	recovery *recovery         // nil unless `on_missing_state: refresh` applies
 }
 
 // openState opens the state of a manifest: read-only for a plan, locked for an apply.
@@ -65,6 +67,7 @@ func (r *run) openState(ctx context.Context) (*runState, *exit.Refusal) {
 	if refused != nil {
 		return nil, refused
 	}
+	m.factRecords = m.updateForNames(l, false)
 	if refused := r.handleMissingState(m); refused != nil {
 		_ = m.abandon() // nothing was written
 		return nil, refused
@@ -81,7 +84,7 @@ func (r *run) readPlanState(store journal.Store) (*runState, *exit.Refusal) {
 		return nil, state.Refuse(err)
 	}
 	l.Report.State.Found = snap.Found
-	m := &runState{Journal: engine.NoJournal{}, Memory: snap.Memory(), journalPosition: snap.Position(), lastChange: snap.LastChange(), isJournalLost: snap.Lost}
+	m := &runState{Journal: engine.NoJournal{}, Memory: snap.Memory(), journalPosition: snap.Position(), lastChange: snap.LastChange(), isJournalLost: snap.Lost, outdated: snap.Outdated}
 	if err := store.FindUntrusted(); err != nil {
 		m.warnOfRefusal(l, err.Error(), "")
 	}
@@ -122,7 +125,7 @@ func lockState(ctx context.Context, j *Request, l *project.Loaded, store journal
 		return nil, refused
 	}
 	l.Report.State.Found = locked.Found
-	return &runState{Journal: locked, Memory: locked.Memory(), locked: locked, keep: j.Keep, journalPosition: locked.Position(), lastChange: locked.LastChange(), isJournalLost: locked.Lost}, nil
+	return &runState{Journal: locked, Memory: locked.Memory(), locked: locked, keep: j.Keep, journalPosition: locked.Position(), lastChange: locked.LastChange(), isJournalLost: locked.Lost, outdated: locked.Outdated}, nil
 }
 
 // checkPaused refuses an apply of a paused manifest.
@@ -143,43 +146,6 @@ func reportOwed(store journal.Store, l *project.Loaded) {
 		l.Report.State.Found = snap.Found
 		l.Report.Summary.SetOwed(memory.Owed)
 	}
-}
-
-// handleMissingState applies `on_missing_state` if there is no state.
-func (r *run) handleMissingState(m *runState) *exit.Refusal {
-	l := r.l
-	m.factRecords = m.updateForNames(l, false)
-	if m.isJournalLost {
-		r.scope.WarnNow(state.DescribeLostJournal(l.Report.State.Dir),
-			"bring it back, or refresh every subscriber once with --on-missing-state refresh")
-	}
-	if l.Report.State.Found {
-		return nil
-	}
-	run := l.Report.Run
-	if r.Mode == mode.Plan { // a plan's run id is never stored
-		run = ""
-	}
-	owed := model.OweAll(l.Whole, run)
-	if len(owed) == 0 {
-		return nil
-	}
-	action := cmp.Or(r.OnMissingState, l.Manifest.OnMissingState, os.Getenv("SETTLE_ON_MISSING_STATE"))
-	if action == "" && !m.isJournalLost && r.InPipeline {
-		r.scope.WarnNow("no state of earlier runs in "+l.Report.State.Dir+": "+state.LostRefreshes,
-			"give --on-missing-state refresh, or ignore for a first run")
-	}
-	switch action {
-	case "fail":
-		return exit.Refuse(exit.Unwritten, "%s: no state of earlier runs in %s (on_missing_state: fail): bring it back, or apply once with --on-missing-state refresh", l.Report.Manifest, l.Report.State.Dir).See("state-reference#machines-that-lose-their-state")
-	case "refresh":
-		m.Memory = model.Replay(owed)
-		return state.Refuse(m.Append(owed, false))
-	case "", "ignore":
-	default:
-		return exit.Refuse(exit.Usage, "SETTLE_ON_MISSING_STATE is %q: set it to ignore, refresh or fail", action)
-	}
-	return nil
 }
 
 // recordProgress wraps w so that the lock file lists the running resources. A process that waits for the lock shows that

@@ -25,7 +25,7 @@ func (j *Request) Survey(ctx context.Context, l *project.Loaded, ask model.Surve
 	}
 	if l.Whole != nil {
 		ask.Dir = l.Whole.Dir
-		ask.Memory, _ = j.peekState(l) // without the state, the survey only lists more
+		ask.Memory, _, _ = j.peekState(l) // without the state, the survey only lists more
 	}
 	c, err := resources.Survey(ctx, j.World(), ask)
 	for _, p := range problems {

@@ -39,6 +39,7 @@ func ReadStatus(ctx context.Context, store journal.Store, o StatusOptions) healt
 		return h
 	}
 	h.IsOutOfService = o.IsOutOfService
+	h.IsOutdated = p.snap.Outdated != nil
 	addPendingWork(&h, p.snap.Memory())
 	p.addDeviations(&h, store)
 	h.Repaired = p.listRepaired(o.Now.Add(-24 * time.Hour))

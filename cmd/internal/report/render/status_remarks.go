@@ -15,7 +15,7 @@ import (
 // remarks produce the notes at the end of a host's status line, in order. Each returns "" if it does not apply.
 var remarks = []func(*health.Status) string{
 	remarkOnName, remarkOnTwin, remarkOnFailure, remarkOnHold, remarkOnFaults, remarkOnUnits, remarkOnRejected, remarkOnPartial, remarkOnRunning, remarkOnPause,
-	remarkOnService, remarkOnFacts, remarkOnKept, remarkOnOwed, remarkOnReboot, remarkOnTimer, remarkOnRepairs,
+	remarkOnService, remarkOnFacts, remarkOnKept, remarkOnOutdated, remarkOnOwed, remarkOnReboot, remarkOnTimer, remarkOnRepairs,
 }
 
 func remarkOnName(h *health.Status) string {
@@ -124,6 +124,8 @@ func remarkOnService(h *health.Status) string { return textIf(h.IsOutOfService, 
 func remarkOnOwed(h *health.Status) string {
 	return textIf(len(h.Owed) > 0, "a refresh is owed to "+health.AbbreviateIDs(h.Owed))
 }
+
+func remarkOnOutdated(h *health.Status) string { return textIf(h.IsOutdated, health.OutdatedState) }
 
 func remarkOnReboot(h *health.Status) string { return textIf(h.NeedsReboot, "a reboot is due") }
 
