@@ -44,9 +44,10 @@ const (
 // cause), and KILL after the grace; on Linux, so do descendants that left the
 // group and carry the mark. Run returns within timeout, grace and two seconds,
 // unless Command.Output blocks: no line is lost, so it waits for that.
+// On GitLab, cancellationDelay can add to this time.
 func Run(ctx context.Context, c model.Command) (model.Exit, error) {
-	if ctx.Err() != nil {
-		return model.Exit{}, &Interrupted{context.Cause(ctx)}
+	if err := awaitCancellation(ctx); err != nil {
+		return model.Exit{}, err
 	}
 	defaultSignals()
 	wake, err := newWaker(ctx)
@@ -65,6 +66,10 @@ func Run(ctx context.Context, c model.Command) (model.Exit, error) {
 	exit, lost := p.finish()
 	if err == nil {
 		err = lost
+	}
+	if err == nil && mayBeCancelled(exit) {
+		cancellationDeadline.Store(new(time.Now().Add(cancellationDelay)))
+		err = awaitCancellation(ctx)
 	}
 	return exit, err
 }
