@@ -41,6 +41,11 @@ inputs:
       true prints the output of commands while they run. Default: the job's SETTLE_STREAM, else false. Releases before
       0.8 ignore it
     default: ""
+  as-root:
+    description: >-
+      true runs settle as root, with the job's variables and PATH. It needs sudo without a password, and cannot be combined
+      with state-key. Saved plans and reports belong to the runner's user
+    default: "false"
 
 outputs:
   changed:
@@ -59,6 +64,18 @@ outputs:
 runs:
   using: composite
   steps:
+    - id: inputs
+      shell: bash
+      env:
+        AS_ROOT: ${{ inputs.as-root }}
+        STATE_KEY: ${{ inputs.state-key }}
+      run: |
+        case $AS_ROOT,$STATE_KEY in
+        false,* | ,* | true,) exit 0 ;;
+        true,*) echo "::error::as-root cannot be combined with state-key, because the cache cannot read root's state: remove one of them" ;;
+        *) echo "::error::as-root is neither true nor false: write one of them" ;;
+        esac
+        exit 64
     - id: get
       shell: bash
       env:
@@ -154,7 +171,9 @@ runs:
           rm -rf .settle-state # it is the state of a longer key, such as site-2
         fi
         if [ "$COMMAND" = apply ] && [ -f "$PLAN" ] && [ ! -e .settle-state/.key ]; then
-          (umask 077 && mkdir -p .settle-state) # settle refuses a state that the group can write
+          if [ ! -e .settle-state ]; then # as settle creates it
+            (umask 077 && mkdir .settle-state && echo '*' >.settle-state/.gitignore)
+          fi
           echo "key=settle.plan.$STATE_KEY.$(cksum <"$PLAN" | awk '{ print $1 "." $2 }')" >>"$GITHUB_OUTPUT"
         fi
     - if: steps.wanted.outputs.key != ''
@@ -162,6 +181,49 @@ runs:
       with:
         path: .settle-state/.key
         key: ${{ steps.wanted.outputs.key }}
+    # A command that publishes the checkout must not publish the state, so the state is elsewhere while settle runs.
+    # It returns afterwards: the path is a part of a cache's identity, and later steps of the job may use it.
+    - id: move
+      if: inputs.state-key != ''
+      shell: bash
+      env:
+        COMMAND: ${{ inputs.command }}
+        KEY: ${{ steps.state.outputs.key }}
+      run: |
+        dir=$(mktemp -d "$RUNNER_TEMP/settle.XXXXXX")/.settle-state
+        echo "dir=$dir" >>"$GITHUB_OUTPUT"
+        [ -e .settle-state ] || exit 0
+        mv .settle-state "$dir"
+        shopt -s nullglob
+        set -- "$dir"/*/journal
+        if [ "$COMMAND" != apply ] || [ $# = 0 ]; then exit 0; fi
+        # Cache a copy that is marked as outdated. The next job restores it if this job never saves its state.
+        echo "copy=$KEY-before" >>"$GITHUB_OUTPUT"
+        cp -pR "$dir" .settle-state
+        umask 077
+        for journal in .settle-state/*/journal; do echo "$KEY" >"${journal%/*}/outdated"; done
+    - if: steps.move.outputs.copy != ''
+      uses: actions/cache/save@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
+      with:
+        path: .settle-state
+        key: ${{ steps.move.outputs.copy }}
+    - if: always() && steps.move.outputs.copy != ''
+      shell: bash
+      run: chmod -R u+w .settle-state && rm -rf .settle-state # a backup can have read-only directories
+    - id: lookup # a failed save only warns
+      if: steps.move.outputs.copy != ''
+      uses: actions/cache/restore@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
+      with:
+        path: .settle-state
+        key: ${{ steps.move.outputs.copy }}
+        lookup-only: true
+    - if: steps.move.outputs.copy != '' && steps.lookup.outputs.cache-matched-key == ''
+      shell: bash
+      run: |
+        problem="the cache has not saved the state, so the next job could lose a refresh"
+        if [ "${SETTLE_ON_MISSING_STATE-}" = ignore ]; then echo "::warning::$problem" && exit 0; fi
+        echo "::error::$problem. Nothing was applied: rerun the job, or set SETTLE_ON_MISSING_STATE=ignore to accept the risk"
+        exit 73
     - id: settle
       shell: bash
       env: # not written into the script, where a title or a branch could become part of it
@@ -171,19 +233,39 @@ runs:
         PLAN: ${{ inputs.plan }}
         STATE_KEY: ${{ inputs.state-key }}
         SETTLE_ACTION_STREAM: ${{ inputs.stream }} # commands inherit these variables, and a job may have its own STREAM
+        SETTLE_ACTION_AS_ROOT: ${{ inputs.as-root }}
+        SETTLE_ACTION_STATE: ${{ steps.move.outputs.dir }}
       run: |
         set -f
         if [ -n "$SETTLE_ACTION_STREAM" ]; then # not a flag, which releases before 0.8 would refuse
           export SETTLE_STREAM=$SETTLE_ACTION_STREAM
         fi
         if [ -n "$STATE_KEY" ]; then # GitHub removes a cache that is not used for a week
-          export SETTLE_STATE_DIR=$PWD/.settle-state SETTLE_ON_MISSING_STATE=${SETTLE_ON_MISSING_STATE:-refresh}
+          export SETTLE_STATE_DIR=$SETTLE_ACTION_STATE SETTLE_ON_MISSING_STATE=${SETTLE_ON_MISSING_STATE:-refresh}
+          if [[ "$ARGS $PLAN" == *.settle-state* ]]; then # a flag such as --state-dir needs the state in the checkout
+            if [ -e "$SETTLE_STATE_DIR" ]; then mv "$SETTLE_STATE_DIR" .; fi
+            SETTLE_STATE_DIR=$PWD/.settle-state
+          fi
         fi
+        set -- settle
+        if [ "$SETTLE_ACTION_AS_ROOT" = true ]; then set -- "$GITHUB_ACTION_PATH/.packaging/as-root" settle; fi
         if [ "$COMMAND" = plan ]; then saved=--out; else saved=--plan; fi
         # A runner that cancels the job sends its signals only to the step's process, so settle replaces the shell.
         # The runner reads stdout and stderr separately. As one stream, the lines of the log keep their order.
-        exec settle "$COMMAND" ${PLAN:+"$saved=$PLAN"} $ARGS $MANIFEST 2>&1
-    - if: always() && steps.state.outputs.key != '' && inputs.command == 'apply'
+        exec "$@" "$COMMAND" ${PLAN:+"$saved=$PLAN"} $ARGS $MANIFEST 2>&1
+    - id: back
+      if: always() && steps.move.outputs.dir != ''
+      shell: bash
+      env:
+        STATE: ${{ steps.move.outputs.dir }}
+      run: |
+        [ -e "$STATE" ] || exit 0
+        if [ -e .settle-state ]; then # a command has created it
+          cp -pR "$STATE" .
+        else
+          mv "$STATE" .
+        fi
+    - if: always() && steps.back.outcome == 'success' && inputs.command == 'apply'
       uses: actions/cache/save@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
       with:
         path: .settle-state

@@ -151,7 +151,10 @@ func TestActionPassesStreamAsAVariable(t *testing.T) {
 var usedAction = regexp.MustCompile(`uses: ([\w-]+/[\w-]+)[\w/-]*@([\w.]+)`)
 
 func TestOtherActionsArePinnedByHash(t *testing.T) {
-	text := readFile(t, top, "action.yml") + readFile(t, ".", "pipelines.md")
+	text := readFile(t, top, "action.yml") + readFile(t, top, "README.md")
+	for _, page := range pages(t) {
+		text += page
+	}
 	for _, used := range usedAction.FindAllStringSubmatch(text, -1) {
 		if used[1] != "settle-cm/settle" && len(used[2]) != 40 {
 			t.Errorf("%s is not pinned by its hash", used[0])

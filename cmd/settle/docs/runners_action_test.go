@@ -19,6 +19,14 @@ var actionTests = map[string]func(*testing.T, *project){
 	"plan for another checkout":   testPlanThatDependsOnItsCheckout,
 	"plan races with apply":       testRacingPlanKeepsNewerState,
 	"plan in a pull request":      testPullRequestSeesNewerState,
+	"killed job":                  testKilledJobLosesNoRefresh,
+	"cancelled job":               testCancelledJobSavesItsState,
+	"read-only cache":             testFailedSaveStopsTheApply,
+	"published checkout":          testStateIsOutsideTheCheckout,
+	"flag names the state":        testFlagKeepsStateInTheCheckout,
+	"cache of 0.8":                testCacheOfAnEarlierRelease,
+	"as root":                     testAsRoot,
+	"as root, cancelled":          testCancelledAsRoot,
 }
 
 // job runs a workflow of one job with these steps. As on a temporary runner, the checkouts of earlier jobs are gone.

@@ -27,7 +27,7 @@ func (p *project) act(workflow string, e event) pipeline {
 	p.t.Helper()
 	p.runs++
 	command := fmt.Sprintf(`cd /srv/repository
-		ACT_DISABLE_VERSION_CHECK=1 act %s --workflows %s --eventpath %s \
+		ACT_DISABLE_VERSION_CHECK=1 sh -c 'echo $$ >/srv/ci/act.pid; exec act "$@"' sh %s --workflows %s --eventpath %s \
 		--platform ubuntu-latest=-self-hosted --platform self-hosted=-self-hosted --container-daemon-socket - \
 		--action-offline-mode --no-cache-server --artifact-server-addr 127.0.0.1 --cache-server-addr 127.0.0.1 \
 		--secret GITHUB_TOKEN=stand-in --env GITHUB_RUN_ID=%d`,
@@ -37,7 +37,8 @@ func (p *project) act(workflow string, e event) pipeline {
 			command += fmt.Sprintf(" --local-repository %s@%s=/srv/runners/%[1]s", used[1], used[2])
 		}
 	}
-	return p.start(command)
+	p.shell("chmod a+rX /share /share/workflow.yml /share/event.json") // p.user may not be root
+	return p.start(command + " || exit 1")                             // also if a test kills act
 }
 
 // completeWorkflow makes a workflow of a block that shows only the keys of a job, or only its steps.

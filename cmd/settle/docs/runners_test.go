@@ -64,7 +64,8 @@ func TestPipelinesUnderRunners(t *testing.T) {
 type project struct {
 	t    *testing.T
 	m    *machine.Machine
-	runs int // the id of the last pipeline
+	runs int    // the id of the last pipeline
+	user string // who runs the jobs
 }
 
 // siteManifest has a subscriber that fails while the file down exists, and prints serviceBanner.
@@ -101,7 +102,7 @@ func startProject(t *testing.T) *project {
 	share := exec.Command("sh", "-euc", `cp "$(command -v settle)" "$0"
 		cp -r testdata/runners "$0"
 		mkdir -p "$0/runners/settle-cm/settle"
-		cp --parents action.yml go.mod .packaging/fetch "$0/runners/settle-cm/settle"`, m.Share)
+		cp --parents action.yml go.mod .packaging/fetch .packaging/as-root "$0/runners/settle-cm/settle"`, m.Share)
 	share.Dir = top
 	if out, err := share.CombinedOutput(); err != nil {
 		t.Fatalf("copy settle and the stand-ins: %v: %s", err, out)
@@ -113,7 +114,7 @@ func startProject(t *testing.T) *project {
 		printf '[user]\nname = test\nemail = test@example.com\n' >/root/.gitconfig
 		git init -qb main /srv/repository
 		git -C /srv/repository remote add origin https://github.com/example/site.git`)
-	p := &project{t: t, m: m}
+	p := &project{t: t, m: m, user: "root"}
 	p.commit("settle.yaml", siteManifest)
 	return p
 }
@@ -140,7 +141,7 @@ type pipeline struct {
 func (p *project) start(script string) pipeline {
 	p.t.Helper()
 	path := "PATH=/srv/runners/bin:" + filepath.Join(*runners, "bin") + ":/usr/bin:/usr/sbin"
-	log, code := p.m.Run(p.t, "env", path, "sh", "-euc", script)
+	log, code := p.m.Run(p.t, "runuser", "-u", p.user, "--", "env", path, "sh", "-euc", script)
 	return pipeline{t: p.t, log: log, isPassed: code == 0}
 }
 

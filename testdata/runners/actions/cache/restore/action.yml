@@ -6,6 +6,7 @@ inputs:
   path: {description: one file or directory}
   key: {description: the first prefix}
   restore-keys: {description: "further prefixes, one on each line", default: ""}
+  lookup-only: {description: true restores nothing, default: "false"}
 outputs:
   cache-matched-key:
     description: the name of the restored cache
@@ -18,11 +19,12 @@ runs:
       env:
         CACHE_PATH: ${{ inputs.path }}
         CACHE_KEYS: ${{ inputs.key }} ${{ inputs.restore-keys }}
+        LOOKUP_ONLY: ${{ inputs.lookup-only }}
       run: |
         for ref in "$GITHUB_REF" refs/heads/main; do
           for prefix in $CACHE_KEYS; do
             entry=$(grep -lsF "$ref $CACHE_PATH $prefix" /srv/ci/caches/*.entry | tail -n 1) || continue
-            tar -xf "${entry%.entry}.tar"
+            [ "$LOOKUP_ONLY" = true ] || tar -xf "${entry%.entry}.tar"
             echo "key=$(cut -d' ' -f3 "$entry")" >>"$GITHUB_OUTPUT"
             exit 0
           done

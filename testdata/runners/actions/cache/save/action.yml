@@ -12,6 +12,7 @@ runs:
         CACHE_KEY: ${{ inputs.key }}
       run: |
         [ -e "$CACHE_PATH" ] || exit 0
+        if [ -e /srv/ci/read-only ]; then echo "::warning::the cache is read-only" && exit 0; fi
         entry="$GITHUB_REF $CACHE_PATH $CACHE_KEY"
         if grep -qsxF "$entry" /srv/ci/caches/*.entry; then exit 0; fi
         cache=/srv/ci/caches/$(date +%s%N)
