@@ -19,6 +19,7 @@ func (p *project) gitlab(flags string) pipeline {
 	return p.start(fmt.Sprintf(`git clone -q /srv/repository /srv/builds/%d
 		cd /srv/builds/%[1]d
 		git remote set-url origin https://gitlab.example/example/site.git
+		chmod -R a+w . # as after a clone with umask 0000
 		mkdir .gitlab-ci-local
 		ln -s /srv/ci/caches .gitlab-ci-local/cache
 		gitlab-ci-local --json-schema-validation=false --variable GITLAB_CI=true --variable CI_PROJECT_ID=1 %s`, p.runs, flags))
@@ -71,6 +72,10 @@ func testGitLab(t *testing.T, p *project, config string) {
 	p.check(r, "a plan to change nothing", "test ! -e app.conf")
 	if len(notes) != 1 || !strings.Contains(<-notes, "app.conf") {
 		t.Errorf("want one note with the plan:\n%s", r.log)
+	}
+
+	if strings.Contains(r.log, "another user may") {
+		t.Errorf("the checkout is still writable by others:\n%s", r.log)
 	}
 
 	deploy := func() pipeline { return p.gitlab("--shell-isolation") }
