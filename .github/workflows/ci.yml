@@ -12,20 +12,27 @@ jobs:
   linux:
     runs-on: ubuntu-24.04
     timeout-minutes: 120 # root begins with empty caches
-    strategy:
-      fail-fast: false
-      matrix:
-        go: [oldstable, stable]
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with: {fetch-depth: 0, persist-credentials: false}
       - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
-        with: {go-version: "${{ matrix.go }}", check-latest: true}
+        with: {go-version: "1.26", check-latest: true}
+      - name: remove the runner's Docker, which the disposable machines would inherit
+        run: sudo apt-get purge -qy '?installed ?name("^(docker-|containerd|moby-)")'
       - run: sudo env "PATH=$PATH" CI=true .ci/run # only root can boot the disposable machines
       - name: without root, where some tests assert other things
         run: go test ./... && SETTLE_LONG_TESTS=1 go test ./cmd/settle/scripts
       - name: settle applies its own example, and says so here
         run: go run ./cmd/settle apply --ci github manifests/examples/hello.yaml
+  newest-go: # the README's command, with the Go that a newcomer downloads
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with: {fetch-depth: 0, persist-credentials: false}
+      - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
+        with: {go-version: stable}
+      - run: go test -vet=off ./...
   system: # each part ruins its machine
     runs-on: ${{ matrix.image && 'ubuntu-24.04' || matrix.system }}
     timeout-minutes: 45
@@ -45,7 +52,7 @@ jobs:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with: {persist-credentials: false}
       - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
-        with: {go-version: stable}
+        with: {go-version: "1.26", check-latest: true}
       - run: CGO_ENABLED=0 go build -o "$RUNNER_TEMP/" ./cmd/settle && sudo install "$RUNNER_TEMP/settle" /usr/local/bin/
       - name: on the runner
         if: ${{ !matrix.image }}
@@ -56,6 +63,10 @@ jobs:
       - name: in a container with systemd
         if: ${{ matrix.image }}
         run: |
+          # This profile of the runner also confines the container's PAM helper, which then cannot read /etc/shadow.
+          if sudo grep -q '^unix-chkpwd ' /sys/kernel/security/apparmor/profiles; then
+            sudo apparmor_parser --remove /etc/apparmor.d/unix-chkpwd
+          fi
           printf 'FROM %s\nRUN dnf -y install systemd dbus-broker gawk findutils util-linux\n' "$IMAGE" | sudo podman build -t system -
           sudo podman run -d --name system --privileged --systemd=always \
             -v "$PWD:/src:ro" -v /usr/local/bin/settle:/usr/bin/settle:ro system /sbin/init
@@ -68,7 +79,7 @@ jobs:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with: {persist-credentials: false}
       - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
-        with: {go-version: stable}
+        with: {go-version: "1.26", check-latest: true}
       - run: go build ./... && go vet ./...
       - run: go run ./cmd/settle apply manifests/examples/hello.yaml
   advice: # it may fail without a change of ours, when a new vulnerability is published
@@ -78,5 +89,5 @@ jobs:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with: {persist-credentials: false}
       - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
-        with: {go-version: stable}
+        with: {go-version: "1.26", check-latest: true}
       - run: go run golang.org/x/vuln/cmd/govulncheck@latest ./...

@@ -81,11 +81,12 @@ func TestAPasswordIsFoundAgain(t *testing.T) {
 
 func TestIsPublic(t *testing.T) {
 	const certificate = "-----BEGIN CERTIFICATE-----\nMIIB+w==\n-----END CERTIFICATE-----\n"
+	key := strings.ReplaceAll(certificate, "CERTIFICATE", "PRIVATE KEY")
 	for text, want := range map[string]bool{
-		certificate + certificate:                                                   true,
-		"ssh-ed25519 AAAAC3Nz ana@laptop\n":                                         true,
-		"ssh-ed25519 AAAAC3Nz\nhorse\n":                                             false,
-		certificate + strings.ReplaceAll(certificate, "CERTIFICATE", "PRIVATE KEY"): false,
+		certificate + certificate:           true,
+		"ssh-ed25519 AAAAC3Nz ana@laptop\n": true,
+		"ssh-ed25519 AAAAC3Nz\nhorse\n":     false,
+		certificate + key:                   false,
 	} {
 		if IsPublic(text) != want {
 			t.Errorf("%q: want %v", text, want)
