@@ -65,6 +65,8 @@ type Problem struct {
 	Note bool `json:"note,omitempty"` // a warning about something that may be meant: --strict lets it pass
 	// IsAlert says that --quiet prints the note too.
 	IsAlert bool `json:"alert,omitempty"`
+	// OnceKey identifies a warning that --quiet prints until an apply has reported it. The run then sets IsAlert.
+	OnceKey string `json:"-"`
 	// IsDetail limits a note to --verbose and the JSON report.
 	IsDetail bool `json:"detail,omitempty"`
 

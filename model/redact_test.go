@@ -17,6 +17,7 @@ func hidePassword(text string) string { return strings.ReplaceAll(text, password
 // clearFields are the strings of a report that are not redacted, by the reason for that. Any other
 // string has to be redacted, so a new field fails the test until it is in Report.Redact or here.
 var clearFields = map[string][]string{
+	"it is never printed, and the state has only its digest": {"Problem.OnceKey"},
 	"it is one of the fixed words of settle or of a type": {
 		"Report.Schema", "Report.Version", "Report.Mode", "ResourceReport.Action", "ResourceReport.Signal",
 		"Verb.Future", "Verb.Past", "Presentation.Expects", "GuardResult.Property", "Cause.Kind", "Cause.Property",

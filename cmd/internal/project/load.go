@@ -87,6 +87,8 @@ type LoadOptions struct {
 type Guest interface {
 	exec.Site
 	ReadManifest(ctx context.Context, path string) (manifests.Source, *argfiles.Files, error)
+	// ListControllerNotes returns the notes that the controller has for the report. --quiet prints each once.
+	ListControllerNotes() model.Problems
 	// Origin is a digest of the operator's directory.
 	Origin() string
 	// Visitor returns the name by which the operator knows this host, and the operator's checkout.

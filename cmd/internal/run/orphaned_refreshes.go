@@ -10,12 +10,11 @@ import (
 )
 
 // warnOfOrphanedRefreshes warns about pending refreshes for resources that are no longer declared. They are not passed on
-// to another subscriber, because a replaced resource looks like a renamed resource. --quiet prints each warning until an
-// apply has reported it, so that a timer sends one mail.
-func (r *run) warnOfOrphanedRefreshes() error {
+// to another subscriber, because a replaced resource looks like a renamed resource.
+func (r *run) warnOfOrphanedRefreshes() {
 	l := r.l
 	if len(l.Facts.Unread) > 0 { // a resource may get such a name once the facts are read
-		return nil
+		return
 	}
 	var oldest []model.OwedRefresh // one for each subscriber
 	publishers := map[string][]string{}
@@ -25,26 +24,15 @@ func (r *run) warnOfOrphanedRefreshes() error {
 		}
 		publishers[owed.ID] = append(publishers[owed.ID], owed.By)
 	}
-	if len(oldest) == 0 {
-		return nil
-	}
-	var keys []string
-	announced := l.Store.ReadAnnounced()
 	for _, owed := range oldest {
-		key := owed.Since + " " + owed.ID
-		keys = append(keys, key)
 		l.Report.Warnings = append(l.Report.Warnings, model.Problem{
-			Pos: model.Pos{File: l.Report.Manifest}, ID: owed.ID, IsAlert: !slices.Contains(announced, key),
+			Pos: model.Pos{File: l.Report.Manifest}, ID: owed.ID, OnceKey: owed.Since,
 			Advice: model.Advice{
 				Message:    "the manifest no longer has this resource, but a refresh is owed to it",
 				Suggestion: suggestDelivery(l.Whole, owed.ID, publishers[owed.ID]),
 			},
 		})
 	}
-	if r.state.locked == nil {
-		return nil
-	}
-	return r.state.locked.SaveAnnounced(keys)
 }
 
 // suggestDelivery returns advice on how to deliver or drop the refresh that publishers owe to the undeclared resource id.

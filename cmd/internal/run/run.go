@@ -249,7 +249,9 @@ func (r *run) collect(ctx context.Context) {
 	report.Resources, report.Times = r.show.ReportResources(r.results), r.show.Times()
 	var err error
 	report.LeftBehind, err = r.last.Finish(ctx, r.results)
-	r.err = cmp.Or(r.err, err, r.warnOfOrphanedRefreshes())
+	r.warnOfOrphanedRefreshes()
+	r.addControllerNotes()
+	r.err = cmp.Or(r.err, err, r.announceOnce())
 	report.Warnings = append(report.Warnings, r.last.Notes...)
 	if r.Mode == mode.Plan {
 		report.Warnings = append(report.Warnings, noteMissingDirs(r.last.Schedule.Manifest, r.last.Decisions)...)

@@ -128,6 +128,18 @@ func (p *Payload) noteHeld(found *inspection, pack *site.Pack) (notes model.Prob
 	return append(notes, p.findMissedCopies(found, pack)...)
 }
 
+// noteSeeds returns a note for each Choria seed in pack. Unlike other private keys, seeds are sent by default, because a
+// helper on the host may read them.
+func (p *Payload) noteSeeds(pack *site.Pack) (notes model.Problems) {
+	for _, name := range pack.Seeds {
+		notes = append(notes, model.Problem{Pos: model.Pos{File: filepath.Base(p.Path)}, Note: true, Advice: model.Advice{
+			Message:    "the host gets " + name + ", which is a private key of Choria",
+			Suggestion: "unless the host needs it, name it in " + bundle.IgnoreFile,
+		}})
+	}
+	return notes
+}
+
 // findMissedCopies returns an error (a note before edition 3) for each file in a copied directory that is withheld as a
 // suspected password. If the suspicion is wrong, the copy would omit or purge the file.
 func (p *Payload) findMissedCopies(found *inspection, pack *site.Pack) (problems model.Problems) {

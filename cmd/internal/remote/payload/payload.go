@@ -283,6 +283,7 @@ func (p *Payload) prepare(ctx context.Context, h *hosts.Host, describe func(ansi
 		request.Project = wire.Project{Name: found.Manifest.Name, FormerName: found.Manifest.FormerName, Edition: found.Manifest.Edition}
 	}
 	request.VarFiles, request.Inventory.Answers = p.inspector.varFiles(h), found.answers
+	request.OnceNotes = p.noteSeeds(pack)
 	for name, fate := range pack.Held {
 		request.Site.Held[name] = fate.Explain()
 	}

@@ -256,3 +256,6 @@ func (g *Guest) FindEdit() string { return g.ask(wire.Question{Edit: true}).Edit
 func (g *Guest) SumInputs() map[string]checkout.InputSums {
 	return g.ask(wire.Question{Inputs: true}).InputSums
 }
+
+// ListControllerNotes returns the notes that the controller has sent for the report.
+func (g *Guest) ListControllerNotes() model.Problems { return g.OnceNotes }

@@ -25,6 +25,7 @@ type Pack struct {
 	Digest  string
 	Entries []bundle.Entry
 	Held    map[string]Fate // withheld paths, with the reason
+	Seeds   []string        // the Choria seeds among Entries
 
 	// Data returns the tar.gz.
 	Data func() (*spool.Selection, error)
@@ -57,6 +58,7 @@ func (s *Site) Pack(ctx context.Context, needs Needs, name string) (*Pack, error
 		return nil, err
 	}
 	p := &Pack{Entries: slices.Concat(s.common.entries, extra), Held: held, tar: s.snapshot.plain.Select(spans...), answers: map[query]bool{}}
+	p.Seeds = s.listSeeds(p.Entries)
 	hash, crc := sha256.New(), crc32.NewIEEE()
 	if _, err := io.Copy(io.MultiWriter(hash, crc), p.tar.Reader()); err != nil {
 		return nil, err
