@@ -100,9 +100,18 @@ func (d *decoder) readDefault(frame eval.Frame, p *model.Property, key, under *y
 	if spendOnNode(d.sink.Budget, under); !d.sink.Spend(frame.File.Pos(key), budget.Properties, 1) {
 		return
 	}
+	problems := d.sink.Count()
 	v, found, ok := d.env.Read(frame, p, key, under)
 	isCondition := p.Kind == model.Condition || p.Kind == model.Control
-	if !ok || v.Pos == (model.Pos{}) && !d.env.IsCCM() || isCondition && !d.env.CheckCondition(frame, v) {
+	if ok && v.Pos == (model.Pos{}) && !d.env.IsCCM() {
+		return
+	}
+	if !ok || isCondition && !d.env.CheckCondition(frame, v) {
+		// Without a new problem, the value is only unknown. Each resource reads it again, and so gets an unknown
+		// property instead of none.
+		if d.env.IsLocked() && d.sink.Count() == problems {
+			defs.later = entry.Put(defs.later, p.Name, later{p, key, under})
+		}
 		return
 	}
 	v.Default = true
