@@ -102,6 +102,11 @@ func NewResourceReport(r *Resource, result *Result, redact func(string) string) 
 	for _, note := range result.Notes {
 		report.Warnings = append(report.Warnings, Problem{Pos: r.Pos, ID: result.ID, Advice: Advice{Message: note}, Note: true, IsAlert: slices.Contains(result.Alerts, note)})
 	}
+	for i := range report.Warnings {
+		if w := &report.Warnings[i]; slices.Contains(result.Once, w.Message) {
+			w.OnceKey = w.Message
+		}
+	}
 	if r.Sensitive {
 		report.redactAll()
 	}

@@ -30,6 +30,9 @@ func Asker(run func(context.Context, model.Command) (model.Exit, error)) func(co
 	}
 }
 
+// ErrEmptyReply is the cause of a Failure if the program succeeded without any standard output.
+var ErrEmptyReply = errors.New("zero bytes received: it exited 0 and wrote nothing to standard output")
+
 // Failure is why a helper gave no reply.
 type Failure struct {
 	Err  error
@@ -61,7 +64,7 @@ func replyError(exit *model.Exit, err error) error {
 	case exit.Code != 0:
 		return fmt.Errorf("exited %d", exit.Code)
 	case len(exit.Reply) == 0:
-		return errors.New("zero bytes received: it exited 0 and wrote nothing to standard output")
+		return ErrEmptyReply
 	}
 	return nil
 }

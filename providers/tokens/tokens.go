@@ -181,3 +181,12 @@ func IsCurrent(token string, s contract.Token, by contract.Signer) (bool, error)
 	const slip = 100 // parts of the length by which two lengths may differ and still be one
 	return have.ExpiresAt.Equal(want.ExpiresAt.Time) || (wanted-whole).Abs() <= max(time.Minute, wanted/slip), nil
 }
+
+// IsIssuedBy reports whether a server's token is valid for an issuer's public key, directly or through a chain.
+func IsIssuedBy(token, key string) bool {
+	public, err := publicKey(key)
+	if err == nil {
+		_, err = lib.ParseServerToken(strings.TrimSpace(token), public)
+	}
+	return err == nil
+}

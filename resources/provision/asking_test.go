@@ -152,7 +152,7 @@ func TestAPreviewThatAsks(t *testing.T) {
 	if want := "+++ " + s.path("etc/server.seed") + "\n***\n"; !strings.Contains(o.Diff, want) || strings.Contains(o.Diff, "eyJ") {
 		t.Errorf("the difference shows a secret, or not that there is one:\n%s", o.Diff)
 	}
-	if _, err := os.Stat(s.path("state/.provision")); err == nil {
+	if kept, _ := os.ReadDir(s.path("state/.provision")); len(kept) != 1 || !strings.HasSuffix(kept[0].Name(), ".written") { // only the record of the policies
 		t.Error("a key was kept")
 	}
 	s.answers(fixture(t, "05-defer"))

@@ -106,6 +106,7 @@ func (s *server) decodePaths(b *model.Body) {
 	s.config = path("config_file", filepath.Join(s.dir, "server.conf"))
 	b.RefuseDirectoryName("config_file", b.Values["config_file"])
 	s.ssldir = path("ssldir", filepath.Join(s.dir, "ssl"))
+	s.hasSSLDir = b.Has("ssldir")
 	s.jwt = path("jwt", filepath.Join(s.dir, "provisioning.jwt"))
 	s.signingKey = path("jwt_signing_key", "")
 	s.signingToken = path("jwt_signing_token", "")

@@ -37,6 +37,10 @@ type answer struct {
 	tried   bool          // the helper was to be started
 	took    time.Duration // zero: it was not
 	mask    *secret.Redactor
+
+	token   string // for server.jwt; see chooseToken
+	notes   []string
+	written []string // see listWritten
 }
 
 // failure adds the helper and the server to an error of their exchange, and redacts
@@ -95,10 +99,7 @@ func (s *server) ask(ctx context.Context, stage model.Stage, keep bool) (*answer
 	a.mask, _ = secret.New(m.secrets) // the error is a secret that is too short to be redacted
 	if keep {
 		for i := range m.pending {
-			if _, _, err := s.write(&change{target: target{path: filepath.Dir(m.pending[i].path), mode: 0o700, dir: true}}); err != nil {
-				return a, err
-			}
-			if _, _, err := s.write(&change{target: m.pending[i], replace: true}); err != nil {
+			if err := s.store(m.pending[i]); err != nil {
 				return a, err
 			}
 		}

@@ -6,6 +6,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/settle-cm/settle/model"
@@ -21,6 +22,8 @@ type change struct {
 	before   string
 	replace  bool // the content differs, or the whole entry
 	uid, gid *uint32
+
+	isForeign bool // of a recorded target: settle has no record of writing the present file
 }
 
 // compare returns a change for each target that differs, in the order of the targets.
@@ -36,7 +39,8 @@ func (s *server) compare(targets []target) ([]change, error) {
 		if err != nil {
 			return nil, err
 		}
-		if !differs {
+		isListed := c.dir && slices.ContainsFunc(list, func(other change) bool { return other.path == c.path })
+		if !differs || isListed {
 			continue
 		}
 		if err := s.w.Disk.CheckOutsideState(t.path, s.w.StateDir, false); err != nil {
@@ -76,6 +80,8 @@ func (s *server) differs(c *change) (bool, error) {
 		return false, err
 	}
 	switch {
+	case c.dir && c.have.Kind == disk.Directory:
+		return s.locksOwnerOut(c), nil
 	case c.dir:
 		return c.directoryDiffers()
 	case c.gone:
@@ -130,6 +136,9 @@ func (s *server) write(c *change) (done bool, lost []string, err error) {
 	case c.gone:
 		done, err = s.w.Disk.Remove(c.path, false)
 		return done, nil, err
+	case c.dir && c.have.Kind == disk.Directory:
+		err = s.w.Disk.Adjust(c.path, nil, c.uid, c.gid)
+		return err == nil, nil, err
 	case c.dir:
 		return s.makeDirectory(c)
 	case !c.replace:
@@ -216,12 +225,14 @@ func (s *server) name(path string) string {
 
 // target is the declared state of a file or a directory.
 type target struct {
-	path   string
-	mode   uint32
-	text   string
-	dir    bool
-	gone   bool // the path has to be missing
-	secret bool // its content is never shown
+	path       string
+	mode       uint32
+	text       string
+	dir        bool
+	gone       bool // the path has to be missing
+	secret     bool // its content is never shown
+	isPrivate  bool // a directory of credentials or policies; see locksOwnerOut
+	isRecorded bool // a file whose origin matters when it is replaced or removed; see written.go
 	// good reports whether the present content is acceptable although it differs.
 	good func(have string) (bool, error)
 }

@@ -20,6 +20,7 @@ type material struct {
 	keyPEM  string
 	csrPEM  string
 	seed    ed25519.PrivateKey // nil without the feature ed25519
+	public  ed25519.PublicKey  // of seed
 	claims  json.RawMessage
 	version string
 	input   []byte
@@ -124,6 +125,7 @@ func (s *server) ownSeed(m *material) (*contract.Ed25519, error) {
 		seed, err := parseSeed(text)
 		if err == nil {
 			m.seed = ed25519.NewKeyFromSeed(seed)
+			m.public = m.seed.Public().(ed25519.PublicKey)
 		}
 		return err
 	}, func() (string, error) {
@@ -140,7 +142,7 @@ func (s *server) ownSeed(m *material) (*contract.Ed25519, error) {
 		return nil, err
 	}
 	return &contract.Ed25519{
-		PublicKey: hex.EncodeToString(m.seed.Public().(ed25519.PublicKey)),
+		PublicKey: hex.EncodeToString(m.public),
 		Directory: s.dir,
 		Signature: hex.EncodeToString(ed25519.Sign(m.seed, []byte(hex.EncodeToString(nonce)))),
 	}, nil

@@ -48,6 +48,8 @@ func TestWhenTheInstalledCertificateIsKept(t *testing.T) {
 	chained := func(by, chain *testCertificate) string {
 		return issueCertificate(t, x509.Certificate{}, "node", by).pem + chain.pem
 	}
+	const serverAuth, clientAuth = x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth
+	usedFor := func(usages ...x509.ExtKeyUsage) string { return leaf(x509.Certificate{ExtKeyUsage: usages}) }
 	plain := leaf(x509.Certificate{})
 	for _, row := range []struct {
 		name, installed, signed string
@@ -65,6 +67,9 @@ func TestWhenTheInstalledCertificateIsKept(t *testing.T) {
 		{"not with a renewed chain", chained(middle, middle), chained(middle, renewedMiddle), root, 1, false},
 		{"not with a longer chain", plain, plain + root.pem, root, 1, false},
 		{"not if its chain has not signed it", chained(otherRoot, middle), chained(otherRoot, middle), root, 1, false},
+		{"not with another key usage", plain, leaf(x509.Certificate{KeyUsage: x509.KeyUsageDigitalSignature}), root, 1, false},
+		{"not with another extended key usage", usedFor(serverAuth), usedFor(serverAuth, clientAuth), root, 1, false},
+		{"with key usages in another order", usedFor(clientAuth, serverAuth), usedFor(serverAuth, clientAuth), root, 1, true},
 		{"not if it is damaged", "damaged", plain, root, 1, false},
 	} {
 		if stays := isAcceptable(row.installed, row.signed, row.ca.pem, time.Unix(0, 0).AddDate(0, 0, row.day)); stays != row.stays {

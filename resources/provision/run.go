@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/disk"
 	"github.com/settle-cm/settle/resources/provision/contract"
 )
 
@@ -21,6 +22,7 @@ func (s *server) Check(ctx context.Context, ask model.Ask) (model.Decision, erro
 	if ask.Refresh != model.Yes && len(d.Guards) == 0 && !d.Missing {
 		d.Reason = "would ask the helper"
 	}
+	s.noteTokens(&d)
 	if ask.Probe && !ask.SkipGuards {
 		return s.foresee(ctx, d)
 	}
@@ -63,7 +65,7 @@ func (s *server) foresee(ctx context.Context, d model.Decision) (model.Decision,
 	if err != nil {
 		return d, err
 	}
-	d.Notes = append(d.Notes, s.noteOmittedPolicies(a.reply)...)
+	d.Notes = append(d.Notes, s.noteReply(a, changes)...)
 	var said []string
 	for i := range changes {
 		said = append(said, s.describeChange(&changes[i])...)
@@ -79,11 +81,17 @@ func (s *server) foresee(ctx context.Context, d model.Decision) (model.Decision,
 
 // changes compares the files of the reply with this machine.
 func (s *server) changes(a *answer) ([]change, error) {
-	targets, err := s.targets(a.reply, a.material)
+	targets, err := s.targets(a)
 	if err != nil {
 		return nil, err
 	}
-	return s.compare(targets)
+	changes, err := s.compare(targets)
+	if err != nil {
+		return nil, err
+	}
+	s.markForeign(changes)
+	a.written = listWritten(targets, changes)
+	return changes, s.refuseForeignKey(changes)
 }
 
 // Run asks the helper and carries out its answer.
@@ -133,7 +141,10 @@ func (s *server) follow(ctx context.Context, stage model.Stage, a *answer, effec
 	if err != nil {
 		return err
 	}
-	effect.Notes = append(effect.Notes, s.noteOmittedPolicies(a.reply)...)
+	effect.Notes = append(effect.Notes, s.noteReply(a, changes)...)
+	if err := s.prepareChanges(a, changes); err != nil {
+		return err
+	}
 	if len(changes) == 0 {
 		effect.Unchanged, effect.Reason = true, "as the helper says"
 		s.confirm()
@@ -163,9 +174,11 @@ func (s *server) follow(ctx context.Context, stage model.Stage, a *answer, effec
 	return nil
 }
 
-// describeChange returns the words for one change. Directories are not mentioned.
+// describeChange returns the words for one change. New directories are not mentioned.
 func (s *server) describeChange(c *change) []string {
 	switch {
+	case c.dir && c.have.Kind == disk.Directory:
+		return []string{s.name(c.path) + " owner set"}
 	case c.dir:
 		return nil
 	case c.gone:

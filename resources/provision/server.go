@@ -5,12 +5,14 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
+	"strings"
 	"sync"
 	"time"
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/budget"
 	"github.com/settle-cm/settle/model/disk"
+	"github.com/settle-cm/settle/providers/helper"
 	"github.com/settle-cm/settle/resources/provision/contract"
 )
 
@@ -40,6 +42,7 @@ type Options struct {
 	Facts      func(context.Context) ([]byte, error) // of this machine, as a JSON object
 	Now        func() time.Time
 	StateDir   string // where keys wait that no reply has confirmed; "" is nowhere
+	BackupDir  string // of this run; "" without state
 }
 
 // world holds the state that all provisions of a run share.
@@ -86,6 +89,7 @@ type server struct {
 
 	dir, config, ssldir string // absolute
 	owner, group        string // "" is not declared
+	hasSSLDir           bool   // ssldir is declared
 
 	credentials
 	description
@@ -141,6 +145,9 @@ func (s *server) shown(argv []string) string {
 // error of a sensitive resource leaves out the output.
 func (s *server) outputOf(ctx context.Context, property string, argv []string) ([]byte, error) {
 	exit, err := s.w.Ask(ctx, s.process(argv, commandTimeout))
+	if property == "version_command" && errors.Is(err, helper.ErrEmptyReply) && strings.TrimSpace(exit.Output) != "" {
+		return []byte(exit.Output), nil // choria --version prints to standard error
+	}
 	var brief interface{ Brief() string }
 	if s.sensitive && errors.As(err, &brief) {
 		err = errors.New(brief.Brief())

@@ -1,7 +1,6 @@
 package provision
 
 import (
-	"crypto/ed25519"
 	"crypto/x509"
 	"errors"
 	"fmt"
@@ -24,10 +23,11 @@ const formerHeader = "# written by settle from what the helper answers; changes 
 
 // targets lists the files that a reply requests, in the order in which they are
 // written: the configuration last, because it refers to the others.
-func (s *server) targets(r *contract.Reply, m *material) ([]target, error) {
+func (s *server) targets(a *answer) ([]target, error) {
+	r, m := a.reply, a.material
 	list := []target{{path: s.dir, mode: 0o755, dir: true}}
 	if s.features.Ed25519 {
-		tokens, err := s.tokenTargets(r, m)
+		tokens, err := s.tokenTargets(a)
 		if err != nil {
 			return nil, err
 		}
@@ -68,35 +68,20 @@ func configuration(values map[string]string) string {
 	return b.String()
 }
 
-// tokenTargets returns the seed and the token of the server. A present token stays
-// while its claims and its signer are current, so that unchanged answers change no file.
-func (s *server) tokenTargets(r *contract.Reply, m *material) ([]target, error) {
-	want := s.token(r, m)
-	by, err := s.signer()
-	if err != nil {
+// tokenTargets returns the seed and the token of the server.
+func (s *server) tokenTargets(a *answer) ([]target, error) {
+	if err := s.chooseToken(a, s.readToken()); err != nil {
 		return nil, err
 	}
-	seed := target{path: s.seedFile(), mode: 0o600, text: fmt.Sprintf("%x", m.seed.Seed()), secret: true}
+	seed := target{path: s.seedFile(), mode: 0o600, text: fmt.Sprintf("%x", a.seed.Seed()), secret: true}
 	seed.good = func(have string) (bool, error) { return strings.TrimSpace(have) == seed.text, nil }
-	jwt := target{path: s.tokenFile(), mode: 0o600, secret: true}
-	jwt.good = func(have string) (bool, error) { return s.w.Tokens.IsCurrent(have, want, by) }
-	have, _, err := s.readIfThere(jwt.path)
-	if err == nil {
-		if good, _ := jwt.good(have); good { // otherwise signing reports the error
-			jwt.text = have
-			return []target{seed, jwt}, nil
-		}
-	}
-	if jwt.text, err = s.w.Tokens.Sign(want, by); err != nil {
-		return nil, fmt.Errorf("sign the server's token: %w", err)
-	}
-	return []target{seed, jwt}, nil
+	return []target{seed, {path: s.tokenFile(), mode: 0o600, text: a.token, secret: true}}, nil
 }
 
 // token returns the claims of the server's token: defaults, then the configuration,
 // then the claims of the reply.
 func (s *server) token(r *contract.Reply, m *material) contract.Token {
-	t := contract.Token{Identity: s.identity, Org: "choria", Collectives: []string{"mcollective"}, PublicKey: m.seed.Public().(ed25519.PublicKey)}
+	t := contract.Token{Identity: s.identity, Org: "choria", Collectives: []string{"mcollective"}, PublicKey: m.public}
 	if r.Configuration["plugin.security.provider"] == "choria" {
 		t.Collectives = []string{"choria"}
 	}
@@ -164,11 +149,11 @@ func (s *server) credentialTargets(r *contract.Reply, m *material) []target {
 	}
 	dir := s.sslDir(r)
 	in := func(name string) string { return filepath.Join(dir, name) }
-	list := []target{{path: dir, mode: 0o700, dir: true}}
+	list := []target{{path: dir, mode: 0o700, dir: true, isPrivate: true}}
 	switch {
 	case r.Key != "":
 		list = append(list,
-			target{path: in(keyFile), mode: 0o600, text: r.Key, secret: true},
+			target{path: in(keyFile), mode: 0o600, text: r.Key, secret: true, isRecorded: s.isInOtherSSLDir(r)},
 			target{path: in(requestFile), gone: true})
 	case s.features.PKI:
 		list = append(list,
@@ -186,7 +171,7 @@ func (s *server) credentialTargets(r *contract.Reply, m *material) []target {
 }
 
 // isAcceptable reports whether a present certificate can stay although the helper has
-// signed another one: subject, names, key and issuer are the same, the new ca has signed
+// signed another one: subject, names, key, key usages and issuer are the same, the new ca has signed
 // it, and a third of its validity is left. A helper that signs in every call would
 // otherwise restart the server in every run.
 func isAcceptable(have, want, ca string, now time.Time) bool {
@@ -211,7 +196,20 @@ func isAcceptable(have, want, ca string, now time.Time) bool {
 	return left >= whole/3 && contract.EqualKeys(old.PublicKey, fresh.PublicKey) &&
 		slices.Equal(old.RawSubject, fresh.RawSubject) && slices.Equal(old.RawIssuer, fresh.RawIssuer) &&
 		slices.Equal(old.AuthorityKeyId, fresh.AuthorityKeyId) && slices.Equal(names(old), names(fresh)) &&
-		isSigned(olds, ca)
+		slices.Equal(listUsages(old), listUsages(fresh)) && isSigned(olds, ca)
+}
+
+// listUsages returns the key usage and the extended key usages of a certificate, sorted.
+func listUsages(c *x509.Certificate) []string {
+	list := []string{fmt.Sprintf("basic %d", c.KeyUsage)}
+	for _, usage := range c.ExtKeyUsage {
+		list = append(list, fmt.Sprintf("extended %d", usage))
+	}
+	for _, id := range c.UnknownExtKeyUsage {
+		list = append(list, id.String())
+	}
+	slices.Sort(list)
+	return list
 }
 
 // isSigned reports whether the signatures of a chain lead to one of the certificates of ca.
@@ -258,7 +256,7 @@ func (s *server) policyTargets(dir, suffix string, policies map[string]string) (
 	}
 	for _, f := range there {
 		if _, ok := policies[f.Name()]; !ok && !f.IsDir() && strings.HasSuffix(f.Name(), suffix) {
-			list = append(list, target{path: filepath.Join(dir, f.Name()), gone: true})
+			list = append(list, target{path: filepath.Join(dir, f.Name()), gone: true, isRecorded: true})
 		}
 	}
 	return list, nil
@@ -269,12 +267,12 @@ func (s *server) policyFiles(dir string, policies map[string]string) []target {
 	if len(policies) == 0 {
 		return nil
 	}
-	list := []target{{path: s.actionPolicies(), mode: 0o700, dir: true}}
+	list := []target{{path: s.actionPolicies(), mode: 0o700, dir: true, isPrivate: true}}
 	if dir != s.actionPolicies() {
-		list = append(list, target{path: dir, mode: 0o700, dir: true})
+		list = append(list, target{path: dir, mode: 0o700, dir: true, isPrivate: true})
 	}
 	for _, name := range slices.Sorted(maps.Keys(policies)) {
-		list = append(list, target{path: filepath.Join(dir, name), mode: policyMode, text: policies[name]})
+		list = append(list, target{path: filepath.Join(dir, name), mode: policyMode, text: policies[name], isRecorded: true})
 	}
 	return list
 }
