@@ -4,8 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
-	"strings"
 
 	"github.com/settle-cm/settle/model"
 )
@@ -37,11 +35,7 @@ func (s *server) shutdown(ctx context.Context, stage model.Stage, a *answer, eff
 // fails. env replaces variables of the command's environment.
 func (s *server) command(ctx context.Context, stage model.Stage, property string, argv, env []string, effect *model.Effect) error {
 	cmd := s.process(argv, commandTimeout)
-	cmd.Env = slices.Clone(cmd.Env)
-	for _, kv := range env {
-		key, _, _ := strings.Cut(kv, "=")
-		cmd.Env = append(slices.DeleteFunc(cmd.Env, func(have string) bool { return strings.HasPrefix(have, key+"=") }), kv)
-	}
+	setVariables(&cmd, env)
 	cmd.Output = stage.Output
 	exit, err := stage.Record(s.w.Run)(ctx, cmd)
 	effect.Began = effect.Began || exit.Began

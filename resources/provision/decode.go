@@ -62,6 +62,7 @@ func (w *world) decode(b *model.Body) model.Spec {
 	s.decodeTokens(b)
 	s.decodeInventory(b)
 	s.decodeCommands(b)
+	s.decodeEnvironment(b)
 	return s
 }
 

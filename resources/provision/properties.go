@@ -8,6 +8,7 @@ var properties = []model.Property{
 	{Name: "helper", Kind: model.CommandLine, Meaning: "the helper program: it reads the description of the server as JSON on standard input, and writes its configuration as JSON to standard output. No shell reads this command", Example: "/usr/local/bin/helper --site london"},
 	{Name: "identity", Kind: model.Line, Default: "the name", Meaning: "the identity of the server, usually its full host name", Example: "node1.example.net"},
 	{Name: "timeout", Kind: model.Duration, Default: "10s for the helper, 5m for other commands", Meaning: "time limit for each call of the helper and for every other command of the resource; 0 is no limit", Example: "30s"},
+	{Name: "environment", Kind: model.Environment, Meaning: "environment variables for the helper and the other commands of the resource, in addition to settle's own; values are not expanded", Example: "{CA_URL: https://ca.example.net}"},
 	{Name: "site", Kind: model.Line, Meaning: "the value of the site label in metrics", Example: "london"},
 	{Name: "features", Kind: model.Lines, Meaning: "optional features: pki (sends a certificate request to the helper), ed25519 (creates a signed server token; includes jwt), jwt (verifies provisioning.jwt), upgrades", Example: "[pki, upgrades]"},
 	{Name: "directory", Kind: model.Line, Path: true, Default: "/etc/choria", Meaning: "directory of the server's files; relative paths of this type start at the manifest's directory", Example: "/etc/choria"},

@@ -32,6 +32,6 @@ func Type(opts Options) model.Type {
 func (s *server) About() model.About {
 	return model.About{
 		Command: s.text, Cwd: s.base.Dir, Creates: s.creates, MayChange: true, Journaled: true, KeepsState: true,
-		Inputs: s.base.FilesOf(s.helper),
+		Inputs: s.base.FilesOf(s.helper), Surroundings: s.surroundings,
 	}
 }

@@ -32,7 +32,7 @@ func (s *server) Check(ctx context.Context, ask model.Ask) (model.Decision, erro
 	if err := s.paused(); err != nil {
 		d.Obstacles = append(d.Obstacles, err)
 	}
-	if _, err := s.w.LookPath(s.helper[0], s.base.Dir, s.w.SearchPath(s.base)); err != nil {
+	if err := s.findHelper(); err != nil {
 		d.Obstacles = append(d.Obstacles, err)
 	}
 	return d, nil

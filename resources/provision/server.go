@@ -91,6 +91,9 @@ type server struct {
 	owner, group        string // "" is not declared
 	hasSSLDir           bool   // ssldir is declared
 
+	env          []string // KEY=VALUE
+	surroundings model.Surroundings
+
 	credentials
 	description
 
@@ -130,6 +133,7 @@ func (s *server) process(argv []string, timeout time.Duration) model.Command {
 	}
 	cmd := s.w.Command(s.base, argv)
 	cmd.Timeout, cmd.Sensitive = timeout, s.sensitive
+	setVariables(&cmd, s.env)
 	return cmd
 }
 
