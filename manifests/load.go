@@ -132,6 +132,9 @@ type Result struct {
 	OffFiles           []string     // those of the files that only resources look up which are off; needs Inputs.ListsEncrypted
 	AskedNames         []string     // that the lookup vars has asked for
 
+	// UndecidedIncludes has the absolute path of each include whose resources are missing, because its when or for_each is unknown.
+	UndecidedIncludes []model.Value
+
 	Encrypted []outside.Encrypted // the encrypted variables in its files of values; see Inputs.ListsEncrypted
 	// Displaced are the notes among Warnings on vaults of the inventory that replace a different value. A host
 	// that has not got both values cannot make them.
@@ -156,6 +159,7 @@ func Read(src Source, types []model.Type) Result {
 		r.VariableNames = l.env.SettableNames()
 		r.GivenNames = l.env.GivenNames()
 		r.Displaced = l.displaced
+		r.UndecidedIncludes = l.undecided
 		peers, missing := l.describePeers()
 		r.Peers, r.Shared, l.facts = peers, l.shared, append(l.facts, missing...)
 		r.OffFiles, r.AskedNames = l.env.ListOffFiles(len(l.facts) == 0), l.env.ListAskedNames()
@@ -247,7 +251,8 @@ type loaded struct {
 	folders   []model.Type  // these alone
 	typeFiles []*parse.File // their files
 
-	isIncomplete bool // it is not known how often a file is included
+	undecided    []model.Value // see Result.UndecidedIncludes
+	isIncomplete bool          // it is not known how often a file is included
 }
 
 // openWith is open for given choices of includes.

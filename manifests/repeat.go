@@ -2,6 +2,7 @@ package manifests
 
 import (
 	"maps"
+	"path/filepath"
 	"reflect"
 	"slices"
 
@@ -21,6 +22,12 @@ func (l *loaded) choose() choices {
 	chosen := choices{}
 	for _, c := range l.sources.conditionals {
 		chosen[c.key] = l.chooseCopies(c)
+		if file := c.path; chosen[c.key].isFailed {
+			if !filepath.IsAbs(file.Text) {
+				file.Text = filepath.Join(c.by.dir, file.Text)
+			}
+			l.undecided = append(l.undecided, file)
+		}
 	}
 	return chosen
 }

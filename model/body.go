@@ -31,6 +31,11 @@ type Body struct {
 	Problems Problems
 	Warnings Problems
 
+	// Unknown lists the declared properties that the loader could not evaluate, such as those with a host's fact on the
+	// controller. It has "when" for any undecided condition, and is empty if the resource is certainly off.
+	Unknown    []string
+	Delegation *Delegation // nil if the host does all the work
+
 	Footprint Footprint
 	Stays     bool // sets Resource.Stays, for a type with a property undo of its own
 }

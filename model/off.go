@@ -8,4 +8,6 @@ type OffCause struct {
 	// NamesEnv is set if the condition refers to the environment in any way. Resource.Settings lists only the variables
 	// that `when` reads by name.
 	NamesEnv bool
+	// IsUndecided is set if the condition counts as false only because a value is unknown.
+	IsUndecided bool
 }

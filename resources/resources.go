@@ -39,6 +39,7 @@ package resources
 import (
 	"cmp"
 	"context"
+	"crypto/rand"
 	"io/fs"
 	"os"
 	"sync"
@@ -89,6 +90,10 @@ type World struct {
 	Inputs   *inputs.Memory // the input files of commands in earlier runs; nil: none are known
 	Site     exec.Site      // the manifest's directory in a run over ssh; else nil
 	Login    string         // the account of a plan over ssh that names no next login; else ""
+
+	// AskController and LacksController are as in provision.Options.
+	AskController   func(ctx context.Context, id string, request []byte) ([]byte, error)
+	LacksController bool
 
 	// RedactCommand is as in exec.Inherited. It may be nil.
 	RedactCommand func(model.Redactor) model.Redactor
@@ -241,5 +246,13 @@ func provisions(w World, commands exec.Options) provision.Options {
 		UID:  uid, GID: gid, Diff: file.Unified, Redact: w.Redact, Facts: facts.Gather, Now: time.Now,
 		Tokens:   provision.Tokens{Verify: tokens.Verify, Sign: tokens.Sign, IsCurrent: tokens.IsCurrent},
 		StateDir: w.StateDir, BackupDir: journal.BackupDir(w.StateDir, w.Run),
+
+		AskController: w.AskController, LacksController: w.LacksController, ControllerCommand: newControllerCommand,
 	}
+}
+
+// newControllerCommand returns the command of a helper on the controller. The controller has no run id, so a random tag
+// identifies the helper's processes.
+func newControllerCommand(on model.Controller, base model.Base, argv []string) model.Command {
+	return newCommands(World{Environ: on.Environ, CleanEnv: on.CleanEnv, Grace: on.Grace, Run: rand.Text()}).New(base, argv)
 }

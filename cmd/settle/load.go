@@ -40,6 +40,7 @@ func (a *app) load(ctx context.Context, path string, o project.LoadOptions) *pro
 	if a.guest != nil {
 		o.Guest = a.guest
 	}
+	o.World.LacksController = a.self != nil || operator.FleetInventory() != nil
 	l := project.Load(ctx, path, o)
 	if (preview.Payload != nil || preview.Warnings != nil) && o.Mode == mode.Validate && l.Files != nil {
 		addPreview(l, preview, o.Strict)

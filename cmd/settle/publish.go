@@ -36,11 +36,10 @@ func published(l *project.Loaded) publish.Run {
 func (a *app) closeReports(show *publish.Publisher, j *run.Request, all []*project.Loaded, endings []exit.Ending) bool {
 	var families []render.Family
 	if show.Wants("metrics") {
-		var tallies []*run.Tally
-		for _, l := range all {
-			tallies = append(tallies, j.FinishTally(l))
-		}
-		families = listFamilies(tallies)
+		families = render.HelperFamilies(j.ListHelperCounts(all))
+	}
+	if a.guest != nil {
+		a.guest.SendHelperCounts(j.ListHelperCounts(all))
 	}
 	err := show.WriteFiles(families)
 	if err != nil {

@@ -26,6 +26,10 @@ func (a *app) runRemote(j *job, f *operator.Flags, paths []string, confirm bool)
 	c.Confirm, c.Publish = confirm, a.publishOptionsOf(j)
 	c.PlanFile, c.Plan, c.Refused = cmp.Or(j.Out, j.PlanFile), j.hostsPlan, cmp.Or(j.unreadPlan, c.Refused)
 	c.Payload.Strict, c.Payload.CheckSelection = j.Strict, j.CheckSelection
+	c.Payload.Calls = payload.CallOptions{
+		AreAllowed: j.Mode == mode.Apply || j.AskHelpers, NeedConfirmation: confirm || c.Plan != nil, Selection: j.Selection,
+		Controller: model.Controller{CleanEnv: j.CleanEnv, Grace: j.Grace, IsPlan: j.Mode == mode.Plan},
+	}
 	return []exit.Ending{c.Run(ctx)}
 }
 

@@ -95,7 +95,7 @@ func (d *decoder) decodeFile(f file, s outline.Section) {
 				d.decodeAll(f, item, current)
 			}
 		case outline.Nameless:
-			d.checkNameless(f, item, nil, nil)
+			d.checkNameless(f, item, nil, nil, current)
 		case outline.Unread:
 			d.addUnread(model.Ref{Type: v.Name, Name: item.Name.Value})
 		}
@@ -155,7 +155,7 @@ func (d *decoder) decodeNamed(f file, item outline.Item, each *eval.Item, defs *
 	case f.off != "" && (!ok || d.givesWay(frame, item, name.Text)):
 		d.addOmitted(item)
 	case !ok && item.Properties != nil:
-		d.checkNameless(f, item, each, found.Uses)
+		d.checkNameless(f, item, each, found.Uses, defs)
 	case !ok:
 	case !item.Type.Known():
 		d.addUnread(model.Ref{Type: item.Type.Name, Name: name.Text})

@@ -30,7 +30,7 @@ func (d *decoder) decodeResource(f file, item outline.Item, r resource, defs *de
 	if body.Name == schema.Reserved {
 		d.refuse(frame.Subject, body.Pos, r.found.Uses, "a resource cannot be called defaults", "give it another name")
 		if item.Properties != nil {
-			d.checkNameless(f, item, r.each, r.found.Uses)
+			d.checkNameless(f, item, r.each, r.found.Uses, defs)
 		}
 		return
 	}
@@ -138,6 +138,7 @@ func (d *decoder) runType(frame eval.Frame, v *schema.Vocabulary, body *model.Bo
 	body.UsesFacts = d.env.MayUseFacts(frame.Scope, r.found.Uses, body.Has("jinja"))
 	d.decryptSource(frame, v, body, r)
 	d.env.NoteShellVariables(frame, body)
+	body.Unknown = d.listUnknown(r)
 	spec = v.Decode(body)
 	refuseUnfilled(v, body, r.found.Uses)
 	d.takeProblems(body, r)
@@ -146,7 +147,7 @@ func (d *decoder) runType(frame eval.Frame, v *schema.Vocabulary, body *model.Bo
 
 // checkNameless reads the properties of a resource without a valid name, to report
 // their mistakes. Problems that may follow from the missing name are not reported.
-func (d *decoder) checkNameless(f file, item outline.Item, each *eval.Item, uses []model.ValueUse) {
+func (d *decoder) checkNameless(f file, item outline.Item, each *eval.Item, uses []model.ValueUse, defs *defaults) {
 	v := item.Type
 	if !v.Known() {
 		return
@@ -163,6 +164,7 @@ func (d *decoder) checkNameless(f file, item outline.Item, each *eval.Item, uses
 		d.refuseMissing(r.found)
 	}
 	if d.admit(v, &body, uses) {
+		d.describeNameless(&body, off, defs)
 		v.Decode(&body)
 	}
 	for property := range v.ByName {

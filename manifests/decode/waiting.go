@@ -169,3 +169,32 @@ func (d *decoder) noteUnrendered(frame eval.Frame, v *schema.Vocabulary, propert
 func beginsUnknown(frame eval.Frame, text string) bool {
 	return strings.HasPrefix(text, "${") || frame.File.IsJinja && strings.HasPrefix(text, "{")
 }
+
+// listUnknown returns the value for model.Body.Unknown.
+func (d *decoder) listUnknown(r *resource) (names []string) {
+	if len(r.deciding) > 0 || d.env.OffCause(r.off).IsUndecided {
+		return []string{"when"}
+	}
+	if r.off != "" {
+		return nil
+	}
+	for name := range r.wrong {
+		names = append(names, name)
+	}
+	if r.isUnnamed {
+		names = append(names, "name")
+	}
+	return names
+}
+
+// describeNameless sets Unknown in the body of a resource without a known name. Of the defaults it adds only helper_on,
+// with which the controller has to know the name.
+func (d *decoder) describeNameless(body *model.Body, off string, defs *defaults) {
+	body.Unknown = d.listUnknown(&resource{off: off, waiting: waiting{isUnnamed: true}})
+	if defs == nil || body.Has("helper_on") {
+		return
+	}
+	if v, ok := defs.values["helper_on"]; ok {
+		body.Values["helper_on"] = v
+	}
+}

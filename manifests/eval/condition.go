@@ -127,6 +127,9 @@ func (e *Env) SkipReason(f Frame, values map[string]model.Value, wrong map[strin
 		found.Add(more)
 		if (ok && holds != want || !ok && e.locked && more.ListUnreadFacts() == nil) && reason == "" {
 			reason = e.turnOff(property, v)
+			if !ok {
+				e.markUndecided(reason)
+			}
 		}
 	}
 	when, hasWhen := values["when"]

@@ -27,3 +27,10 @@ func (e *Env) turnOff(property string, v model.Value) string {
 // OffCause returns the condition behind a skip reason from Decide or SkipReason. Includes and instances pass their skip
 // reason on to their resources.
 func (e *Env) OffCause(reason string) model.OffCause { return e.offCauses[reason] }
+
+// markUndecided records that the condition behind a skip reason has an unknown value.
+func (e *Env) markUndecided(reason string) {
+	cause := e.offCauses[reason]
+	cause.IsUndecided = true
+	e.offCauses[reason] = cause
+}

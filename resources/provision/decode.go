@@ -63,6 +63,7 @@ func (w *world) decode(b *model.Body) model.Spec {
 	s.decodeInventory(b)
 	s.decodeCommands(b)
 	s.decodeEnvironment(b)
+	s.decodeDelegation(b)
 	return s
 }
 

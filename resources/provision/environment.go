@@ -33,8 +33,11 @@ func setVariables(cmd *model.Command, pairs []string) {
 	}
 }
 
-// findHelper returns an error if the helper is not an executable program on this machine.
+// findHelper returns an error if the helper has to run on this machine, and is not an executable program.
 func (s *server) findHelper() error {
+	if !s.runsHelperHere() {
+		return nil
+	}
 	cmd := model.Command{Path: s.w.SearchPath(s.base)}
 	setVariables(&cmd, s.env)
 	_, err := s.w.LookPath(s.helper[0], s.base.Dir, cmd.Path)

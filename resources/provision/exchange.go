@@ -41,6 +41,8 @@ type answer struct {
 	token   string // for server.jwt; see chooseToken
 	notes   []string
 	written []string // see listWritten
+
+	measures model.Measures // from the controller; nil if the helper ran here
 }
 
 // failure adds the helper and the server to an error of their exchange, and redacts
@@ -50,15 +52,19 @@ func (s *server) failure(a *answer, err error) error {
 	if err == nil {
 		return nil
 	}
-	helper, why := s.shown(s.helper), err.Error()
-	var brief interface{ Brief() string }
-	if s.sensitive {
-		why = "its answer is refused; settle helper run says why"
-		if errors.As(err, &brief) {
-			why = brief.Brief()
-		}
+	return &failed{a.mask.Redact(fmt.Sprintf("helper %s for %s: %s", s.shown(s.helper), s.identity, s.hideIfSensitive(err))), err}
+}
+
+// hideIfSensitive removes every word of the helper from the error of a sensitive resource.
+func (s *server) hideIfSensitive(err error) error {
+	if err == nil || !s.sensitive {
+		return err
 	}
-	return &failed{a.mask.Redact(fmt.Sprintf("helper %s for %s: %s", helper, s.identity, why)), err}
+	var brief interface{ Brief() string }
+	if errors.As(err, &brief) {
+		return errors.New(brief.Brief())
+	}
+	return errors.New("its answer is refused; settle helper run says why")
 }
 
 // failed is an error with a redacted text. Its cause stays reachable for errors.Is.
@@ -104,29 +110,42 @@ func (s *server) ask(ctx context.Context, stage model.Stage, keep bool) (*answer
 			}
 		}
 	}
-	cmd := s.process(s.helper, helperTimeout)
-	cmd.Stdin, cmd.Output, cmd.Started = m.input, stage.Output, stage.Started
-	cmd.Redact = both(cmd.Redact, a.mask)
-	start := s.w.Now()
-	a.tried = true
-	if a.exit, err = s.w.Ask(ctx, cmd); a.exit.Began {
-		a.took = max(s.w.Now().Sub(start), 1)
+	if s.place == onRemoteController {
+		err = s.askController(ctx, a)
+	} else {
+		err = s.runHelper(ctx, stage, a)
 	}
 	if err != nil {
-		return a, s.failure(a, err)
-	}
-	if a.reply, err = contract.ParseReply(a.exit.Reply, cmd.Redact.Redact); err != nil {
 		return a, s.failure(a, err)
 	}
 	a.verdict, err = s.judge(a, false)
 	return a, err
 }
 
+// runHelper runs the helper on this machine, and stores its parsed reply in a.
+func (s *server) runHelper(ctx context.Context, stage model.Stage, a *answer) (err error) {
+	cmd := s.process(s.helper, helperTimeout)
+	cmd.Stdin, cmd.Output, cmd.Started = a.input, stage.Output, stage.Started
+	cmd.Redact = both(cmd.Redact, a.mask)
+	start := s.w.Now()
+	a.tried = true
+	if a.exit, err = s.w.Ask(ctx, cmd); a.exit.Began {
+		a.took = max(s.w.Now().Sub(start), 1)
+	}
+	if err == nil {
+		a.reply, err = contract.ParseReply(a.exit.Reply, cmd.Redact.Redact)
+	}
+	return err
+}
+
 // judge returns the verdict on a reply to this machine.
 func (s *server) judge(a *answer, noUpgrade bool) (contract.Verdict, error) {
 	situation := contract.Situation{
 		Identity: s.identity, Now: s.w.Now(), Features: s.features, Version: a.version, NoUpgrade: noUpgrade,
-		Directory: s.dir, SigningKey: s.signingKey,
+		Directory: s.dir,
+	}
+	if s.runsHelperHere() {
+		situation.SigningKey = s.signingKey
 	}
 	if s.features.PKI {
 		situation.Key, situation.SSLDir = a.key.Public(), s.ssldir

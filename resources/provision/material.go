@@ -26,6 +26,8 @@ type material struct {
 	input   []byte
 	pending []target // new keys, to be stored before the helper starts
 	secrets []string
+
+	provisioning string // the text of provisioning.jwt
 }
 
 // prepare gathers the input of the helper. It writes no file.
@@ -33,7 +35,7 @@ func (s *server) prepare(ctx context.Context) (*material, error) {
 	m := &material{}
 	in := contract.Input{Identity: s.identity}
 	if s.features.JWT {
-		if err := s.verifyToken(m); err != nil {
+		if err := s.readProvisioning(m); err != nil {
 			return nil, err
 		}
 		in.JWT = m.claims
@@ -64,19 +66,26 @@ func (s *server) prepare(ctx context.Context) (*material, error) {
 	return m, err
 }
 
-// verifyToken reads and verifies the provisioning token of the server.
-func (s *server) verifyToken(m *material) error {
-	token, err := s.read(s.jwt)
-	if err != nil {
+// readProvisioning reads the provisioning token of the server, and verifies it unless the controller does.
+func (s *server) readProvisioning(m *material) (err error) {
+	if m.provisioning, err = s.read(s.jwt); err != nil {
 		return fmt.Errorf("verify the provisioning token: %w", err)
 	}
+	if s.place == onRemoteController {
+		return nil
+	}
+	return s.verifyToken(m)
+}
+
+// verifyToken verifies the provisioning token of the server.
+func (s *server) verifyToken(m *material) (err error) {
 	key := s.verify
 	if !isHexKey(key) {
 		if key, err = s.read(s.verify); err != nil {
 			return fmt.Errorf("verify the provisioning token: %w", err)
 		}
 	}
-	claims, err := s.w.Tokens.Verify(token, key)
+	claims, err := s.w.Tokens.Verify(m.provisioning, key)
 	if err != nil {
 		return fmt.Errorf("verify the provisioning token %s: %w", s.jwt, err)
 	}
@@ -151,10 +160,8 @@ func (s *server) ownSeed(m *material) (*contract.Ed25519, error) {
 // ownRequest returns the server's certificate request. It keeps the present request
 // while its name and its key fit.
 func (s *server) ownRequest(m *material) (*contract.CSR, error) {
-	for _, re := range s.deny {
-		if re.MatchString(s.identity) {
-			return nil, fmt.Errorf("no certificate is requested for %q: cert_deny_list has %s", s.identity, re)
-		}
+	if err := s.checkDenyList(); err != nil {
+		return nil, err
 	}
 	csr, _, err := s.readIfThere(s.inSSL(requestFile))
 	if err != nil {
@@ -184,4 +191,14 @@ func (s *server) ownRequest(m *material) (*contract.CSR, error) {
 		return nil, err
 	}
 	return &contract.CSR{CSR: m.csrPEM, PublicKey: public, SSLDir: s.ssldir}, nil
+}
+
+// checkDenyList returns an error if cert_deny_list matches the identity.
+func (s *server) checkDenyList() error {
+	for _, re := range s.deny {
+		if re.MatchString(s.identity) {
+			return fmt.Errorf("no certificate is requested for %q: cert_deny_list has %s", s.identity, re)
+		}
+	}
+	return nil
 }

@@ -6,6 +6,7 @@ import "github.com/settle-cm/settle/model"
 // loader, the schema, explain and the reference page are made from it.
 var properties = []model.Property{
 	{Name: "helper", Kind: model.CommandLine, Meaning: "the helper program: it reads the description of the server as JSON on standard input, and writes its configuration as JSON to standard output. No shell reads this command", Example: "/usr/local/bin/helper --site london"},
+	{Name: "helper_on", Kind: model.Choice, Choices: []string{"host", "controller"}, Default: "host", Meaning: "where the helper runs and the token is signed in a run over ssh; controller is the machine where you start settle, and excludes environment", Example: "controller"},
 	{Name: "identity", Kind: model.Line, Default: "the name", Meaning: "the identity of the server, usually its full host name", Example: "node1.example.net"},
 	{Name: "timeout", Kind: model.Duration, Default: "10s for the helper, 5m for other commands", Meaning: "time limit for each call of the helper and for every other command of the resource; 0 is no limit", Example: "30s"},
 	{Name: "environment", Kind: model.Environment, Meaning: "environment variables for the helper and the other commands of the resource, in addition to settle's own; values are not expanded", Example: "{CA_URL: https://ca.example.net}"},

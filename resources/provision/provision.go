@@ -8,6 +8,8 @@
 // The files in the order of the work: decode (the declared server), run (Check and
 // Run), exchange (material and inventory to a verdict), targets (the reply as files),
 // files (their comparison and replacement), commands (on_shutdown and on_upgrade).
+// For helper_on: controller, delegation decodes it, host sends the request, controller
+// answers it, and admit checks it.
 package provision
 
 import (
@@ -30,8 +32,15 @@ func Type(opts Options) model.Type {
 // About describes the resource without looking at the machine.
 // The journal records the start and the end of every provision that acts, even one without subscribers.
 func (s *server) About() model.About {
-	return model.About{
-		Command: s.text, Cwd: s.base.Dir, Creates: s.creates, MayChange: true, Journaled: true, KeepsState: true,
-		Inputs: s.base.FilesOf(s.helper), Surroundings: s.surroundings,
+	about := model.About{
+		Command: s.text, Creates: s.creates, MayChange: true, Journaled: true, KeepsState: true,
+		Surroundings: s.surroundings,
 	}
+	if s.runsHelperHere() {
+		about.Cwd, about.Inputs = s.base.Dir, s.base.FilesOf(s.helper)
+	}
+	if s.place == onOwnController && s.w.StateDir != "" { // binds a saved plan, which needs the state
+		about.Sources = s.listHelperFiles()
+	}
+	return about
 }

@@ -23,6 +23,9 @@ func (s *server) Check(ctx context.Context, ask model.Ask) (model.Decision, erro
 		d.Reason = "would ask the helper"
 	}
 	s.noteTokens(&d)
+	if s.place == onNoController {
+		return s.checkWithoutController(d)
+	}
 	if ask.Probe && !ask.SkipGuards {
 		return s.foresee(ctx, d)
 	}
@@ -96,8 +99,12 @@ func (s *server) changes(a *answer) ([]change, error) {
 
 // Run asks the helper and carries out its answer.
 func (s *server) Run(ctx context.Context, stage model.Stage) (model.Effect, error) {
+	if s.place == onNoController {
+		return model.Effect{Ended: model.Deferred, Reason: reasonNoController}, nil
+	}
 	a, err := s.ask(ctx, stage, true)
-	effect := model.Effect{Warnings: s.warnings(a), Again: a.took > 0, Measures: measure(a, err)}
+	effect := model.Effect{Warnings: s.warnings(a), Measures: measure(a, err)}
+	effect.Again = effect.Measures[measureRuns] > 0
 	if err == nil {
 		err = s.follow(ctx, stage, a, &effect)
 	}
@@ -110,6 +117,9 @@ func (s *server) Run(ctx context.Context, stage model.Stage) (model.Effect, erro
 
 // measure returns the measures of one exchange with the helper.
 func measure(a *answer, err error) model.Measures {
+	if a.measures != nil {
+		return a.measures
+	}
 	m := model.Measures{}
 	if a.took > 0 {
 		m[measureRuns], m[measureSeconds] = 1, a.took.Seconds()

@@ -43,6 +43,12 @@ type Options struct {
 	Now        func() time.Time
 	StateDir   string // where keys wait that no reply has confirmed; "" is nowhere
 	BackupDir  string // of this run; "" without state
+
+	// AskController calls model.Delegation.Serve on the controller. It is nil unless the run has come over ssh.
+	AskController   func(ctx context.Context, id string, request []byte) ([]byte, error)
+	LacksController bool // the run has --as, or is in a fleet
+	// ControllerCommand replaces Command in model.Delegation.Serve.
+	ControllerCommand func(on model.Controller, base model.Base, argv []string) model.Command
 }
 
 // world holds the state that all provisions of a run share.
@@ -93,6 +99,9 @@ type server struct {
 
 	env          []string // KEY=VALUE
 	surroundings model.Surroundings
+
+	id    string // set only with helper_on: controller
+	place helperPlace
 
 	credentials
 	description

@@ -70,8 +70,13 @@ func configuration(values map[string]string) string {
 
 // tokenTargets returns the seed and the token of the server.
 func (s *server) tokenTargets(a *answer) ([]target, error) {
-	if err := s.chooseToken(a, s.readToken()); err != nil {
-		return nil, err
+	if s.runsHelperHere() {
+		if err := s.chooseToken(a, s.readToken()); err != nil {
+			return nil, err
+		}
+	}
+	if a.token == "" {
+		return nil, errors.New("the controller has signed no token, because the manifest has other features there")
 	}
 	seed := target{path: s.seedFile(), mode: 0o600, text: fmt.Sprintf("%x", a.seed.Seed()), secret: true}
 	seed.good = func(have string) (bool, error) { return strings.TrimSpace(have) == seed.text, nil }

@@ -93,7 +93,7 @@ func (s *server) noteTokens(d *model.Decision) {
 
 // noteSignerExpiry returns a note if jwt_signing_token expires soon.
 func (s *server) noteSignerExpiry() []string {
-	if s.signingToken == "" || !s.features.Ed25519 {
+	if s.signingToken == "" || !s.features.Ed25519 || !s.runsHelperHere() {
 		return nil
 	}
 	token, _ := s.read(s.signingToken) // signing reports an unreadable file

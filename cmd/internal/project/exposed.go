@@ -63,3 +63,11 @@ func suggestOwning(path string) string {
 	path = shelltext.Quote(path)
 	return "chown root " + path + " && chmod go-w " + path
 }
+
+// WarnOfExposedFiles warns if settle runs as root, and another user may change one of paths.
+func WarnOfExposedFiles(paths []string) model.Problems {
+	if len(paths) == 0 || os.Geteuid() != 0 {
+		return nil
+	}
+	return warnOfExposed(nil, paths, func(text string) string { return text })
+}

@@ -89,6 +89,8 @@ type Guest interface {
 	ReadManifest(ctx context.Context, path string) (manifests.Source, *argfiles.Files, error)
 	// ListControllerNotes returns the notes that the controller has for the report. --quiet prints each once.
 	ListControllerNotes() model.Problems
+	// AskController is as in resources.World.
+	AskController(ctx context.Context, id string, request []byte) ([]byte, error)
 	// Origin is a digest of the operator's directory.
 	Origin() string
 	// Visitor returns the name by which the operator knows this host, and the operator's checkout.
@@ -235,6 +237,7 @@ func (o *LoadOptions) readManifest(ctx context.Context, path string) (manifests.
 		return argfiles.ReadManifest(ctx, path, o.Stdin)
 	}
 	o.World.Site = o.Guest
+	o.World.AskController = o.Guest.AskController
 	return o.Guest.ReadManifest(ctx, path)
 }
 

@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"github.com/settle-cm/settle/cmd/internal/project"
+	"github.com/settle-cm/settle/cmd/internal/runinfo"
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/journal"
@@ -103,4 +104,24 @@ func readTallyOf(l *project.Loaded) *Tally {
 		store = journal.Store{Dir: l.Report.State.Dir, Identity: cmp.Or(l.Store.Identity, l.Manifest.Identity)}
 	}
 	return readTally(l.Report.Manifest, l.Manifest, store)
+}
+
+// ListHelperCounts returns the counters for the metrics. A manifest that was given twice is listed once.
+func (j *Request) ListHelperCounts(all []*project.Loaded) (list []runinfo.HelperCounts) {
+	seen := map[string]bool{}
+	for _, l := range all {
+		t := j.FinishTally(l)
+		if seen[t.Manifest] {
+			continue
+		}
+		seen[t.Manifest] = true
+		for _, site := range t.Sites {
+			c := t.Counts[site]
+			list = append(list, runinfo.HelperCounts{
+				Manifest: t.Manifest, Site: site, IsPaused: t.Paused[site],
+				Seconds: c.Seconds, Asked: c.Asked, Errors: c.Errors, Shutdowns: c.Shutdowns, Provisioned: c.Provisioned, Failures: c.Failures,
+			})
+		}
+	}
+	return list
 }

@@ -21,4 +21,6 @@ type HostRun struct {
 	model.Report
 	Connection string `json:"connection,omitempty"`        // Unreachable or Broken if the connection failed
 	Said       string `json:"connection_output,omitempty"` // output of ssh or the host's shell, if there is no report
+
+	Helpers []HelperCounts `json:"-"`
 }

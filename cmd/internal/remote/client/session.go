@@ -29,6 +29,7 @@ type Session struct {
 	progress  int // bytes of progress messages received
 	beat      wire.Beat
 	isBeating bool // both ends send heartbeats
+	helpers   []runinfo.HelperCounts
 
 	sending   sync.Mutex // keeps an order and its trailing data together
 	isBegun   bool       // the request was sent
@@ -53,8 +54,18 @@ type Partner struct {
 	// CommonNotes is like Notes, but notes that the host also produced are dropped. It may be nil.
 	CommonNotes func() model.Problems
 
+	Delegate Delegate // may be nil
+
 	WillChange func() bool // reports whether the host may start making changes
 	Drained    func(wire.Drained)
+}
+
+// Delegate does the controller's part of a host's resources; see model.Delegation.
+type Delegate interface {
+	// Serve answers a call, and passes the output of programs to show.
+	Serve(call wire.Call, show func(runinfo.Event)) wire.Response
+	// Confirm records that the host may now apply the plan that it reported.
+	Confirm()
 }
 
 // revise redacts a host's message, and adds the controller's notes if it is a report.
@@ -84,6 +95,8 @@ func dropKnown(notes, ofHost model.Problems) model.Problems {
 type Result struct {
 	Report model.Report
 	Asks   bool // Report is a plan, and the host is waiting for Confirm
+
+	Helpers []runinfo.HelperCounts
 }
 
 func (s *Session) order(o wire.Order) {
@@ -169,6 +182,9 @@ func (s *Session) Run(r *wire.Request, with Partner) (Result, error) {
 
 // Confirm makes the host apply the plan that it reported.
 func (s *Session) Confirm(with Partner) (Result, error) {
+	if with.Delegate != nil {
+		with.Delegate.Confirm()
+	}
 	s.order(wire.Order{Confirm: true})
 	return s.follow(with)
 }
@@ -200,7 +216,7 @@ func (s *Session) follow(with Partner) (Result, error) {
 			if m.Report.Undo != nil {
 				m.Report.Undo.Resources = undone
 			}
-			return Result{*m.Report, m.Asks}, nil
+			return Result{*m.Report, m.Asks, s.helpers}, nil
 		case m.WantsSite && with.Site != nil:
 			data, err := with.Site()
 			if err != nil {
@@ -231,6 +247,10 @@ func (s *Session) answer(m *wire.Message, size int, with Partner) {
 		s.order(wire.Order{Clear: new(with.Decrypt(m.Decrypt))})
 	case m.Question != nil && with.Answer != nil:
 		s.order(wire.Order{Answer: new(with.Answer(*m.Question))})
+	case m.Call != nil:
+		s.serve(*m.Call, with)
+	case m.Helpers != nil:
+		s.helpers = m.Helpers
 	case m.Reboot != nil:
 		with.Reboot(*m.Reboot)
 	case m.Drained != nil:
@@ -245,6 +265,15 @@ func (s *Session) answer(m *wire.Message, size int, with Partner) {
 		s.showProgress(m, size, with)
 	}
 	s.progress += size
+}
+
+func (s *Session) serve(call wire.Call, with Partner) {
+	s.startBeat()
+	response := wire.Response{Error: "this command calls no helper"}
+	if with.Delegate != nil {
+		response = with.Delegate.Serve(call, with.Event)
+	}
+	s.order(wire.Order{Response: &response})
 }
 
 func (s *Session) showProgress(m *wire.Message, size int, with Partner) {

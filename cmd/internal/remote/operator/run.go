@@ -121,7 +121,7 @@ func (c *Command) Run(ctx context.Context) exit.Ending {
 		c.Publish.Printed = map[string]bool{}
 		c.Publish.PrintEarly(load.ListCommonWarnings())
 	}
-	return c.drive(ctx, run)
+	return c.drive(ctx, run, load)
 }
 
 // findLogin returns the login of any inventory host, selected or not, or nil.
@@ -195,7 +195,7 @@ func (c *Command) check(ctx context.Context, load *payload.Payload) (model.Probl
 		load.StopForVaults()
 	}
 	if refused == nil && (!c.Payload.IsLenient || c.Publish.Mode == mode.Render) {
-		problems, refused = c.warn(slices.Concat(load.WarnOfInventory(c.Flags.isSudo()), load.NoteEdition(), load.NoteSubmodules(ctx)), c.Payload.Strict)
+		problems, refused = c.warn(slices.Concat(load.WarnOfInventory(c.Flags.isSudo()), load.WarnOfHelpers(), load.NoteEdition(), load.NoteSubmodules(ctx)), c.Payload.Strict)
 	}
 	if refused == nil {
 		_, _ = c.warn(load.NoteIgnoredBySubmodules(ctx, c.Publish.Verbose), false) // cannot fail when isStrict is false
@@ -261,11 +261,11 @@ func (c *Command) end(show *publish.Hosts, outcomes []runinfo.HostRun, e exit.En
 	return e
 }
 
-func (c *Command) drive(ctx context.Context, run *rollout.Run) exit.Ending {
+func (c *Command) drive(ctx context.Context, run *rollout.Run, load *payload.Payload) exit.Ending {
 	defer c.passSignals(ctx, run)()
 	var parts []plannedHost
 	if c.PlanFile != "" {
-		parts = c.attachPlans(run)
+		parts = c.attachPlans(run, load)
 	}
 	var stale *exit.Refusal
 	switch {

@@ -11,6 +11,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/remote/client"
 	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
+	"github.com/settle-cm/settle/cmd/internal/remote/payload"
 	"github.com/settle-cm/settle/cmd/internal/remote/rollout"
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
 	"github.com/settle-cm/settle/cmd/internal/run/state"
@@ -72,13 +73,16 @@ func (c *Command) listTerms(run *rollout.Run, n int) map[string]string {
 
 // attachPlans makes each host follow its part of the saved plan or, without a plan, send one. It returns the parts in host
 // order.
-func (c *Command) attachPlans(run *rollout.Run) []plannedHost {
+func (c *Command) attachPlans(run *rollout.Run, load *payload.Payload) []plannedHost {
 	parts, numbers := make([]plannedHost, len(c.names)), map[string]int{}
 	for n, name := range c.names {
 		parts[n].Host, numbers[name] = name, n
 	}
 	for i := 0; c.Plan != nil && i < len(c.Plan.Hosts); i++ {
 		parts[numbers[c.Plan.Hosts[i].Host]] = c.Plan.Hosts[i]
+	}
+	if c.Plan != nil && len(parts) > 0 && load.Calls.Selection.SelectsAll() { // all hosts have saved the same selection
+		load.Calls.Selection = parts[0].Plan.Selection
 	}
 	prepare := run.Prepare
 	run.Prepare = func(ctx context.Context, h *hosts.Host, s *client.Session) (*wire.Request, client.Partner, error) {
@@ -88,6 +92,9 @@ func (c *Command) attachPlans(run *rollout.Run) []plannedHost {
 		}
 		part := &parts[numbers[h.Name]]
 		request.Saved = &wire.Saved{File: c.PlanFile, Terms: c.listTerms(run, numbers[h.Name])}
+		if sums := load.SumHelpers(h); sums != "" {
+			request.Saved.Terms["helper"] = sums
+		}
 		if c.Plan != nil {
 			request.Saved.Plan = &wire.Plan{Saved: part.Plan, Terms: part.Terms}
 			request.Site.Name, request.Site.Origin = part.Site, part.Origin

@@ -123,6 +123,9 @@ func (p *Payload) noteHeld(found *inspection, pack *site.Pack) (notes model.Prob
 		if fate.IsNeverSent() {
 			advice.Suggestion = "move it out of the directory that is copied"
 		}
+		if fate == site.Seed {
+			advice.Suggestion = "make it the source of a file resource if the host needs it, or else name it in " + bundle.IgnoreFile
+		}
 		notes = append(notes, model.Problem{Pos: by[fate].Pos, ID: by[fate].ID(), Note: true, Advice: advice})
 	}
 	return append(notes, p.findMissedCopies(found, pack)...)
@@ -169,7 +172,7 @@ func (r reader) misses(name string, fate site.Fate) bool {
 		return false
 	}
 	if r.isCopied {
-		return fate == site.Private || fate == site.Password
+		return fate == site.Private || fate == site.Password || fate == site.Seed
 	}
 	return fate == site.Key || fate == site.Untracked || fate == site.Linked
 }

@@ -49,6 +49,8 @@ type Options struct {
 	IsLenient     bool     // the command tolerates an invalid manifest, or reports the errors itself
 	IsLocal       bool     // the only host is this machine, so nothing is sent
 
+	Calls CallOptions
+
 	// CheckSelection returns an error if a flag names a resource that is not in the manifest.
 	CheckSelection func(*model.Manifest) *exit.Refusal
 }
@@ -69,6 +71,9 @@ type Payload struct {
 	checkout  checkout.Dir
 	findEdit  func() string // returns a file with uncommitted changes; cached for all hosts
 	began     time.Time
+
+	guarded []site.Delegated // the resources of any selected host whose files no host may get
+	serving sync.Mutex       // allows one helper at a time, because a CA in files may have no lock
 }
 
 // Open reads the manifest and the selected hosts' variables, and lists the manifest's directory.
@@ -195,6 +200,9 @@ func (p *Payload) Check(ctx context.Context) (model.Problems, *exit.Refusal) {
 			problems = append(problems, found.listProblems(p.Strict)...)
 		}
 	}
+	if len(problems) == 0 {
+		problems = p.checkDelegated(ctx)
+	}
 	if first := p.checkFacts(); first != nil && !p.IsLenient {
 		problems = first
 	}
@@ -218,6 +226,9 @@ func (p *Payload) check(ctx context.Context, h *hosts.Host) (*inspection, *exit.
 	}
 	if p.IsLocal {
 		return found, nil
+	}
+	if err := p.guardFiles(ctx, found); err != nil {
+		return nil, exit.Refuse(exit.Invalid, "pack %s: %w", p.site.Dir, err)
 	}
 	pack, err := p.site.Pack(ctx, found.Needs, p.site.Name(found.Name))
 	if err != nil {
@@ -257,7 +268,7 @@ func (p *Payload) prepare(ctx context.Context, h *hosts.Host, describe func(ansi
 	}
 	found := p.checked[h.Name]
 	name, mayNeedMore := p.site.Name(found.Name), p.inspector.mayNeedMore(found)
-	pack, err := p.site.Pack(ctx, found.Needs, name)
+	pack, err := p.pack(ctx, h, found, name)
 	var machine wire.Machine
 	if err == nil && (mayNeedMore || found.needsMachine() && mayAsk(request, pack)) {
 		machine, err = describe(listAnsibleFacts(found.findMentioned(request, pack))...)
@@ -272,7 +283,7 @@ func (p *Payload) prepare(ctx context.Context, h *hosts.Host, describe func(ansi
 	})
 	if err == nil && mayNeedMore {
 		if found, err = inspect(); err == nil {
-			pack, err = p.site.Pack(ctx, found.Needs, name)
+			pack, err = p.pack(ctx, h, found, name)
 		}
 	}
 	if err != nil {
@@ -283,11 +294,26 @@ func (p *Payload) prepare(ctx context.Context, h *hosts.Host, describe func(ansi
 		request.Project = wire.Project{Name: found.Manifest.Name, FormerName: found.Manifest.FormerName, Edition: found.Manifest.Edition}
 	}
 	request.VarFiles, request.Inventory.Answers = p.inspector.varFiles(h), found.answers
-	request.OnceNotes = p.noteSeeds(pack)
+	calls := p.newCallServer(ctx, h)
+	request.OnceNotes = append(p.noteSeeds(pack), calls.noteFiles()...)
 	for name, fate := range pack.Held {
 		request.Site.Held[name] = fate.Explain()
 	}
-	answer := func(q wire.Question) wire.Answer {
+	decrypt, noteSecrets := p.offerSecrets(ctx, h, &machine, inspect, pack)
+	return request, client.Partner{
+		Site: pack.Data, Answer: p.newAnswerer(ctx, h, request, pack), Decrypt: decrypt, Delegate: calls,
+		Notes: func() model.Problems {
+			return slices.Concat(p.noteHeld(found, pack), noteSecrets(), p.noteAllVariables(h), calls.failures)
+		},
+		Redact: func(m *wire.Message) { m.Redact(p.Redactor(h, m.QuotesHost()).Redact) },
+
+		CommonNotes: func() model.Problems { return p.findInspection(h).Displaced },
+	}, nil
+}
+
+// newAnswerer returns client.Partner.Answer for h.
+func (p *Payload) newAnswerer(ctx context.Context, h *hosts.Host, request *wire.Request, pack *site.Pack) func(wire.Question) wire.Answer {
+	return func(q wire.Question) wire.Answer {
 		switch {
 		case q.Commit != "":
 			return wire.Answer{Question: q, HasCommit: p.checkout.HasChanges(ctx, q.Commit)}
@@ -298,16 +324,6 @@ func (p *Payload) prepare(ctx context.Context, h *hosts.Host, describe func(ansi
 		}
 		return p.inspector.peers.answerHost(q, request, pack, p.findInspection(h))
 	}
-	decrypt, noteSecrets := p.offerSecrets(ctx, h, &machine, inspect, pack)
-	return request, client.Partner{
-		Site: pack.Data, Answer: answer, Decrypt: decrypt,
-		Notes: func() model.Problems {
-			return slices.Concat(p.noteHeld(found, pack), noteSecrets(), p.noteAllVariables(h))
-		},
-		Redact: func(m *wire.Message) { m.Redact(p.Redactor(h, m.QuotesHost()).Redact) },
-
-		CommonNotes: func() model.Problems { return p.findInspection(h).Displaced },
-	}, nil
 }
 
 // findInspection returns the most complete local load of the manifest for h, or nil.

@@ -89,7 +89,7 @@ func findNeeds(ctx context.Context, s *site.Site, o Options, variants [][]string
 		if err != nil {
 			return needs, err
 		}
-		if err := checkManaged(s, managed); err != nil {
+		if err := errors.Join(checkManaged(s, managed), guardRelease(ctx, s, found)); err != nil {
 			return needs, err
 		}
 		if at := found.Peers.FirstUse; at != (model.Pos{}) {
@@ -99,11 +99,24 @@ func findNeeds(ctx context.Context, s *site.Site, o Options, variants [][]string
 			listing.Warnings = []string{file + ": a machine of a fleet finds only itself in groups and hostvars: list the other hosts in a file of values"}
 		}
 		needs = needs.Join(found.Needs)
-		if !found.Mentions("../") && len(s.Held(site.Linked, site.Untracked, site.Values)) == 0 {
+		if !found.Mentions("../") && len(s.Held(site.Linked, site.Untracked, site.Values, site.Seed)) == 0 {
 			break // other variants cannot need more files
 		}
 	}
 	return needs, nil
+}
+
+// guardRelease keeps Choria seeds out of a release with helper_on: controller, and returns an error if the release would
+// contain the helper or a signing key.
+func guardRelease(ctx context.Context, s *site.Site, found *site.Inspection) error {
+	if err := s.WithholdSeeds(ctx, found); err != nil || len(found.Delegated) == 0 {
+		return err
+	}
+	entries, _, err := s.List(ctx, found.Needs)
+	if leaks := s.FindLeaks(found.Delegated, entries); leaks != nil {
+		return leaks
+	}
+	return err
 }
 
 // checkManaged returns an error if ansible_managed comes from an ansible.cfg that is not in the release.

@@ -167,6 +167,7 @@ func (r *Run) together(ctx context.Context, some []int, most int, do step) {
 			r.Show.Started(n)
 			result, err := do(ctx, n)
 			o := r.outcome(ctx, n, &result.Report, err)
+			o.Helpers = result.Helpers
 			r.concludeHooks(ctx, n, &o)
 			r.finish(n, o, result.Asks)
 		})

@@ -46,7 +46,8 @@ type line struct {
 	written chan struct{}
 	heard   chan struct{} // signaled when a heartbeat arrives
 	dead    chan struct{}
-	drop    func()        // closes dead
+	drop    func() // closes dead
+	beating sync.Once
 	rest    *bufio.Reader // remaining input after a Rejoin order
 }
 
@@ -125,8 +126,10 @@ func (c *line) send(text []byte) {
 }
 
 // beat sends heartbeats, and drops the connection if the controller's heartbeats stop. sshd may keep a dead connection open
-// for many minutes.
-func (c *line) beat(b wire.Beat) {
+// for many minutes. It returns when the connection is dead, and may be called more than once.
+func (c *line) beat(b wire.Beat) { c.beating.Do(func() { c.exchangeBeats(b) }) }
+
+func (c *line) exchangeBeats(b wire.Beat) {
 	silence := time.AfterFunc(b.Silence(), c.drop)
 	for tick := time.Tick(time.Duration(b)); ; {
 		select {

@@ -23,12 +23,13 @@ type Needs struct {
 	Named  []string // files, and directories with all their contents
 	Homes  []string // directories of included files and of resource types
 	Listed []string // directories that only need to exist
+	Seeds  []string // the Choria seeds in Named that are the `source` of a resource
 }
 
 // Join returns the union of n and other, in newly allocated slices.
 func (n Needs) Join(other Needs) Needs {
 	join := func(a, b []string) []string { return slices.Compact(slices.Sorted(slices.Values(slices.Concat(a, b)))) }
-	return Needs{join(n.Named, other.Named), join(n.Homes, other.Homes), join(n.Listed, other.Listed)}
+	return Needs{join(n.Named, other.Named), join(n.Homes, other.Homes), join(n.Listed, other.Listed), join(n.Seeds, other.Seeds)}
 }
 
 // Inspection is the result of loading a manifest locally as a host would.
@@ -38,6 +39,8 @@ type Inspection struct {
 	Unsent    model.Problems // errors for resources that read a file that is never sent
 	NeedsHost bool           // the manifest reads a file that exists only on the host
 	Texts     [][]byte       // contents of the files that were read
+
+	Delegated []Delegated
 }
 
 // Mentions reports whether text occurs in any file that the load read.
@@ -72,7 +75,7 @@ func (s *Site) Inspect(ctx context.Context, src manifests.Source) (*Inspection, 
 	if err != nil {
 		return nil, src, err
 	}
-	i.Result = result
+	i.Result, i.Delegated = result, append(bodies.Delegated, searchUndecided(result.UndecidedIncludes)...)
 	i.findInputs(bodies.Inputs)
 	for _, matched := range result.Matched { // `for_each` globs must match the same files on the host
 		if path, isLocal := Local(matched); isLocal {
@@ -161,7 +164,7 @@ func (i *inspector) findInputs(inputs []model.ReadPath) {
 		return
 	}
 	for n := range i.Manifest.Resources {
-		if r := &i.Manifest.Resources[n]; r.Off == "" {
+		if r := &i.Manifest.Resources[n]; r.Off == "" && i.FindDelegated(r.ID()) == nil {
 			i.addInputsOf(r.Spec, r.ID(), r.Pos)
 		}
 	}
@@ -180,6 +183,9 @@ func (i *inspector) addInputsOf(spec model.Spec, id string, pos model.Pos) {
 			continue
 		}
 		i.Named = append(i.Named, path)
+		if isSeed(path) && slices.Contains(spec.About().Sources, elsewhere+path) {
+			i.Seeds = append(i.Seeds, path)
+		}
 		if name, fate := i.Find(path); fate.IsNeverSent() {
 			advice := model.Advice{Message: name + ": " + fate.Explain(), Suggestion: "name another file"}
 			if fate == Ignored {

@@ -86,9 +86,7 @@ type choice struct {
 func (s *Site) choose(ctx context.Context, needs Needs, alias string) (extra []bundle.Entry, held map[string]Fate, err error) {
 	c := &choice{Site: s, extra: map[string]bundle.Entry{}, held: maps.Clone(s.common.held)}
 	for _, file := range needs.Named { // sorted, so a directory comes before its entries
-		if name, fate := s.Find(file); !fate.IsNeverSent() {
-			err = cmp.Or(err, c.addNamed(ctx, name, fate))
-		}
+		err = cmp.Or(err, c.addIfAllowed(ctx, file, needs))
 	}
 	for _, dir := range needs.Homes {
 		if name, fate := s.Find(dir); (fate == Outside || fate == Linked) && path.Base(name) != ".." {
@@ -107,6 +105,19 @@ func (s *Site) choose(ctx context.Context, needs Needs, alias string) (extra []b
 	extra = bundle.Enclose(slices.Collect(maps.Values(c.extra)), s.Dir, c.levels, alias)
 	slices.SortFunc(extra, func(a, b bundle.Entry) int { return cmp.Compare(a.Name, b.Name) })
 	return slices.CompactFunc(extra, func(a, b bundle.Entry) bool { return a.Name == b.Name }), c.held, err
+}
+
+// addIfAllowed adds a path of needs.Named, unless it is withheld although the manifest references it.
+func (c *choice) addIfAllowed(ctx context.Context, file string, needs Needs) error {
+	name, fate := c.Find(file)
+	if fate.IsNeverSent() {
+		return nil
+	}
+	if c.isWithheldSeed(file) && !slices.Contains(needs.Seeds, file) {
+		c.held[name] = Seed
+		return nil
+	}
+	return c.addNamed(ctx, name, fate)
 }
 
 // addNamed adds a file, or a directory with all its contents.

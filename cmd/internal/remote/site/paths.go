@@ -18,6 +18,8 @@ import (
 type Paths struct {
 	Inputs  []model.ReadPath // the `inputs` of commands
 	Managed []string
+
+	Delegated []Delegated
 }
 
 // ReadPaths loads a manifest, and records the paths that its resources use. It returns an error if a limit or ctx stopped
@@ -36,6 +38,9 @@ func ReadPaths(ctx context.Context, src manifests.Source) (manifests.Result, *Pa
 }
 
 func (p *Paths) note(b *model.Body) {
+	if b.Delegation != nil {
+		p.Delegated = append(p.Delegated, Delegated{Delegation: b.Delegation, Pos: b.Pos, ID: b.Ref.String(), IsOff: b.Off || b.Name == ""})
+	}
 	if b.Off {
 		return
 	}

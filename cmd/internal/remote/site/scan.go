@@ -83,6 +83,9 @@ func (c *scanner) visit(below string, d fs.DirEntry, err error) error {
 		return nil
 	}
 	fate, err := c.judge(below, d)
+	if fate == Sent && d.Type().IsRegular() && c.isWithheldSeed(c.path(name)) {
+		fate = Seed
+	}
 	switch {
 	case err != nil:
 		return fmt.Errorf("%s: %w", name, err)

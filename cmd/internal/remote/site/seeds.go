@@ -2,6 +2,7 @@ package site
 
 import (
 	"bytes"
+	"context"
 	"crypto/ed25519"
 	"encoding/hex"
 	"path/filepath"
@@ -33,3 +34,15 @@ func (s *Site) listSeeds(entries []bundle.Entry) (names []string) {
 	}
 	return names
 }
+
+// WithholdSeeds keeps Choria seeds from all hosts if a load has found helper_on: controller. It invalidates earlier packs, so
+// call it before any host gets files.
+func (s *Site) WithholdSeeds(ctx context.Context, found *Inspection) error {
+	if s.withholdsSeeds || !found.MayDelegate() {
+		return nil
+	}
+	s.withholdsSeeds = true
+	return s.scanCommon(ctx)
+}
+
+func (s *Site) isWithheldSeed(file string) bool { return s.withholdsSeeds && isSeed(file) }

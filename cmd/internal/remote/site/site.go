@@ -36,6 +36,7 @@ const (
 	Key       // a private key, or a password that the manifest may reference
 	Values    // group_vars, host_vars or an inventory
 	Untracked // ignored by git (from edition 2 on)
+	Seed      // a Choria seed after WithholdSeeds; only a `source` counts as a reference
 )
 
 // IsNeverSent reports whether a file is withheld even if the manifest references it.
@@ -51,6 +52,7 @@ func (f Fate) Explain() string {
 		Linked:    "it is a link that leads out of the directory",
 		Key:       "it holds a private key or a password",
 		Values:    "it belongs to an inventory",
+		Seed:      "it is a Choria seed, and the manifest has helper_on: controller",
 		Untracked: "git ignores it",
 	}[f]
 }
@@ -73,17 +75,18 @@ type Site struct {
 	Options
 	Dir string // absolute
 
-	real         string // Dir with symlinks resolved
-	private      []fs.FileInfo
-	passwords    []fs.FileInfo
-	suspects     []fs.FileInfo
-	privateDirs  []string // directories that contain the private files
-	patterns     bundle.Patterns
-	common       *listing        // files sent to all hosts
-	sent         map[string]bool // names in common
-	snapshot     *snapshot
-	pruningTypes func() []string
-	pruningFiles func() []string // paths under the `files` key of the types that prune
+	real           string // Dir with symlinks resolved
+	private        []fs.FileInfo
+	passwords      []fs.FileInfo
+	suspects       []fs.FileInfo
+	privateDirs    []string // directories that contain the private files
+	patterns       bundle.Patterns
+	common         *listing        // files sent to all hosts
+	sent           map[string]bool // names in common
+	snapshot       *snapshot
+	withholdsSeeds bool
+	pruningTypes   func() []string
+	pruningFiles   func() []string // paths under the `files` key of the types that prune
 
 	// The first result of each stat and scan is reused, so that all hosts get the same list of files.
 	stats, scans sync.Map
@@ -94,7 +97,7 @@ type Site struct {
 
 // Open scans dir, and decides which files are sent to all hosts.
 func Open(ctx context.Context, dir string, o Options) (s *Site, err error) {
-	s = &Site{Options: o, Dir: dir, sent: map[string]bool{".": true}, packs: map[string]*Pack{}}
+	s = &Site{Options: o, Dir: dir}
 	for _, file := range o.Private {
 		if info, err := os.Stat(file); err == nil {
 			s.private = append(s.private, info)
@@ -107,16 +110,26 @@ func Open(ctx context.Context, dir string, o Options) (s *Site, err error) {
 	if s.real, err = filepath.EvalSymlinks(dir); err != nil {
 		return nil, err
 	}
-	if s.common, err = s.scan(ctx, ".", false); err != nil {
+	s.pruningTypes = sync.OnceValue(s.listPruningTypes)
+	s.pruningFiles = sync.OnceValue(s.listPruningFiles)
+	if err := s.scanCommon(ctx); err != nil {
 		return nil, err
 	}
+	return s, nil
+}
+
+// scanCommon lists the files that are sent to all hosts, and drops the results of earlier scans.
+func (s *Site) scanCommon(ctx context.Context) (err error) {
+	if s.common, err = s.scan(ctx, ".", false); err != nil {
+		return err
+	}
+	s.scans.Clear()
+	s.sent, s.packs = map[string]bool{".": true}, map[string]*Pack{}
 	for _, entry := range s.common.entries {
 		s.sent[entry.Name] = true
 	}
-	s.snapshot = newSnapshot(dir, s.common.entries)
-	s.pruningTypes = sync.OnceValue(s.listPruningTypes)
-	s.pruningFiles = sync.OnceValue(s.listPruningFiles)
-	return s, nil
+	s.snapshot = newSnapshot(s.Dir, s.common.entries)
+	return nil
 }
 
 // statAll returns the FileInfo of each file that exists.

@@ -36,11 +36,12 @@ type Order struct {
 	Ansible  []string     `json:"ansible,omitempty"`  // with Describe: Ansible facts to gather too
 	State    State        `json:"state,omitzero"`     // with Describe: the state to read Machine.Names from
 	Request  *Request     `json:"request,omitempty"`
-	Clear    *Clear       `json:"clear,omitempty"`   // answers Message.Decrypt
-	Answer   *Answer      `json:"answer,omitempty"`  // answers Message.Question
-	Confirm  bool         `json:"confirm,omitempty"` // answers Message.Asks; EOF means no
-	Proceed  bool         `json:"proceed,omitempty"` // answers Message.WillChange; any other order means no
-	Release  bool         `json:"release,omitempty"` // sent after the report: the `after` hook succeeded
+	Clear    *Clear       `json:"clear,omitempty"`    // answers Message.Decrypt
+	Answer   *Answer      `json:"answer,omitempty"`   // answers Message.Question
+	Response *Response    `json:"response,omitempty"` // answers Message.Call
+	Confirm  bool         `json:"confirm,omitempty"`  // answers Message.Asks; EOF means no
+	Proceed  bool         `json:"proceed,omitempty"`  // answers Message.WillChange; any other order means no
+	Release  bool         `json:"release,omitempty"`  // sent after the report: the `after` hook succeeded
 	Signal   int          `json:"signal,omitempty"`
 	Beat     bool         `json:"beat,omitempty"`
 	Login    *LoginAnswer `json:"verdict,omitempty"` // answers Message.Login
@@ -138,6 +139,7 @@ type Message struct {
 	WantsSite bool           `json:"wants_site,omitempty"`
 	Decrypt   string         `json:"decrypt,omitempty"` // requests decryption of the file with this site.Digest
 	Question  *Question      `json:"question,omitempty"`
+	Call      *Call          `json:"call,omitempty"`
 	Reboot    *Reboot        `json:"reboot,omitempty"`
 	Login     *LoginQuestion `json:"login,omitempty"`
 	Plan      *Plan          `json:"plan,omitempty"`
@@ -151,6 +153,8 @@ type Message struct {
 
 	JobLog  *runinfo.LogEntry `json:"job_log,omitempty"`
 	Secrets *Secrets          `json:"secrets,omitempty"`
+
+	Helpers []runinfo.HelperCounts `json:"helpers,omitempty"` // sent before Report
 
 	EarlyChecks []string `json:"early_checks,omitempty"` // with Report: ids of the health checks with IsEarly set
 
@@ -206,6 +210,18 @@ func (m *Message) IsProgress() bool {
 type Secrets struct {
 	Masks   []string `json:"masks,omitempty"`
 	Environ []string `json:"environ,omitempty"`
+}
+
+// Call requests the controller's part of a resource; see model.Delegation. After the first Call, both ends send heartbeats.
+type Call struct {
+	ID      string `json:"id"`
+	Request []byte `json:"request"`
+}
+
+// Response is the result of a Call, or the reason why the controller does not serve it.
+type Response struct {
+	Data  []byte `json:"data"`
+	Error string `json:"error"`
 }
 
 // Drained reports that an earlier run left the controller's `after` hook pending for this host.

@@ -188,6 +188,18 @@ func renderHosts(file File, runs, forPeople []runinfo.HostRun) []byte {
 	o := render.Options{ByHost: true}
 	if format.Follows {
 		o.Previous, _ = bounded.ReadFile(file.Path, bounded.Data) // a missing file means no earlier runs
+		o.Families = render.HelperFamilies(listHelperCounts(runs))
 	}
 	return format.Render(render.HostReports(runs, file.Format), o)
+}
+
+// listHelperCounts returns the counters of all hosts, with the controller's names for the host and the manifest.
+func listHelperCounts(runs []runinfo.HostRun) (list []runinfo.HelperCounts) {
+	for i := range runs {
+		for _, c := range runs[i].Helpers {
+			c.Host, c.Manifest = runs[i].Host, runs[i].Manifest
+			list = append(list, c)
+		}
+	}
+	return list
 }
