@@ -8,6 +8,7 @@ import json
 import sys
 
 BROKER = "nats://broker.example.net:4222"
+ISSUER = "0" * 64  # for ed25519: replace it with the public key from "choria jwt keys"
 
 
 def decide(request):
@@ -32,6 +33,8 @@ def decide(request):
         configuration["plugin.security.provider"] = "choria"
         configuration["plugin.security.choria.seed_file"] = f"{directory}/server.seed"
         configuration["plugin.security.choria.token_file"] = f"{directory}/server.jwt"
+        configuration["plugin.security.issuer.names"] = "choria"
+        configuration["plugin.security.issuer.choria.public"] = ISSUER
         answer["server_claims"] = {"permissions": {"submission": True, "streams": True}}
     return answer
 
