@@ -13,6 +13,9 @@ func Guards(opts Options) func(b *model.Body) func(context.Context, model.Ask) (
 	w := &world{Options: opts}
 	return func(b *model.Body) func(context.Context, model.Ask) (model.Decision, error) {
 		c := &command{w: w, base: b.Base, cwd: b.Dir, timeout: b.Duration("timeout"), sensitive: b.Bool("sensitive")}
+		for _, p := range b.Values["environment"].Pairs {
+			c.env = append(c.env, pair{p.Key, p.Value.Text})
+		}
 		c.decodeGuards(b)
 		for _, v := range b.Each("creates") {
 			warnOfExpansion(b, "creates", v)

@@ -183,3 +183,9 @@ func TestLaterOwnerGetsOnlyClosedDirectories(t *testing.T) {
 	}
 	s.want(s.apply("features: [pki]\nowner: nobody"), model.Stable, "as the helper says")
 }
+
+func TestGuardsGetTheEnvironment(t *testing.T) {
+	s := newSite(t)
+	s.answers(minimal(""))
+	s.want(s.apply("environment: {CHORIA_SITE: london}\nonlyif: printenv CHORIA_SITE"), model.Changed, "server.conf written")
+}
