@@ -49,6 +49,10 @@ type Waiting struct {
 	Decides bool     // the facts determine whether the resource exists at all
 
 	ProjectFiles map[string]string // as in About
+	Surroundings Surroundings      // the part of About.Surroundings that is already known
+
+	HasUndoCommand bool // it is an `exec` whose `undo` is a command
+	LacksUndo      bool // it is an `exec` that makes a change, and has no `undo`
 
 	// Guard evaluates `onlyif` and `unless` of the enclosing role instances. If they skip the resource, the facts are not
 	// needed. It may be nil.
@@ -61,7 +65,7 @@ type Waiting struct {
 
 // About returns the inputs and sources that are already known.
 func (w *Waiting) About() About {
-	return About{Inputs: w.Inputs, Sources: w.Sources, ProjectFiles: w.ProjectFiles}
+	return About{Inputs: w.Inputs, Sources: w.Sources, ProjectFiles: w.ProjectFiles, Surroundings: w.Surroundings}
 }
 
 // Check returns the fact's error if reading it failed. Otherwise it reports that the resource may change, and after which

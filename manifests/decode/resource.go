@@ -83,6 +83,7 @@ func (d *decoder) finish(frame eval.Frame, v *schema.Vocabulary, properties *yam
 	body := &d.body
 	r.isUnnamed = r.isUnnamed || len(r.deciding) > 0 && value.MayHaveExpression(body.Name) // in an instance whose name waits
 	r.digest = d.digestProperties(body.Ref, r.off, body.Values)                            // without the defaults that runType adds
+	d.noteShellVariables(frame, properties, r)
 	spec := d.runType(frame, v, body, r)
 	for i := range body.Objects { // the settings that decide what its objects are
 		if c := &body.Objects[i]; c.Role != model.RoleNeeds {
@@ -137,7 +138,6 @@ func (d *decoder) runType(frame eval.Frame, v *schema.Vocabulary, body *model.Bo
 	}
 	body.UsesFacts = d.env.MayUseFacts(frame.Scope, r.found.Uses, body.Has("jinja"))
 	d.decryptSource(frame, v, body, r)
-	d.env.NoteShellVariables(frame, body)
 	body.Unknown = d.listUnknown(r)
 	spec = v.Decode(body)
 	refuseUnfilled(v, body, r.found.Uses)

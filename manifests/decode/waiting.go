@@ -79,6 +79,7 @@ func (d *decoder) wait(body *model.Body, r *resource, spec model.Spec, off strin
 	if spec != nil {
 		w.Inputs, w.Sources = spec.About().Inputs, spec.About().Sources
 		w.ProjectFiles = spec.About().ProjectFiles
+		describeCommand(body, r, spec.About(), w)
 	}
 	keepCertainObjects(body, r, w)
 	body.Problems, body.Warnings = nil, nil
@@ -94,6 +95,15 @@ func (d *decoder) wait(body *model.Body, r *resource, spec model.Spec, off strin
 	}
 	d.out.Omitted = append(d.out.Omitted, model.Ref{Type: body.Type, Name: value.AsPattern(body.Name)})
 	return w, ""
+}
+
+// describeCommand copies to w what a plan can show of an `exec` before its facts are read.
+func describeCommand(body *model.Body, r *resource, about model.About, w *model.Waiting) {
+	w.Surroundings = about.Surroundings
+	if body.Type == "exec" && !about.Check && !about.Reboots {
+		w.LacksUndo = !body.Has("undo") && !r.wrong["undo"]
+		w.HasUndoCommand = !w.LacksUndo && !slices.Contains([]string{"again", "skip", "false"}, body.Text("undo"))
+	}
 }
 
 // keepCertainObjects clears a waiting resource's managed objects if an unread fact may change them. Otherwise it sets
@@ -196,5 +206,22 @@ func (d *decoder) describeNameless(body *model.Body, off string, defs *defaults)
 	}
 	if v, ok := defs.values["helper_on"]; ok {
 		body.Values["helper_on"] = v
+	}
+}
+
+// noteShellVariables passes the commands of a resource to eval.Env.NoteShellVariables. A command that uses an unread fact has
+// no value yet, so it is passed as written: the note has to come before the run. A name that is the command gets a warning
+// when it is expanded.
+func (d *decoder) noteShellVariables(frame eval.Frame, properties *yaml.Node, r *resource) {
+	for _, frame.Property = range []string{"command", "onlyif", "unless", "undo"} {
+		scripts := d.body.Each(frame.Property)
+		if r.wrong[frame.Property] {
+			if written := parse.Lookup(properties, frame.Property); written != nil {
+				scripts = []model.Value{{Pos: frame.File.Pos(written), Text: written.Value}}
+			}
+		}
+		for _, script := range scripts {
+			d.env.NoteShellVariables(frame, &d.body, script)
+		}
 	}
 }

@@ -14,18 +14,10 @@ var startsShell = model.Pattern(`sh\s+(-\w+\s+(\w+\s+)?)*-\w*c\s`)
 
 // NoteShellVariables adds a note for ${NAME} in a shell command of body, if the manifest declares NAME and neither the
 // script nor its environment sets it. The shell expands it to nothing, so rm -rf releases/${old} deletes every release.
-func (e *Env) NoteShellVariables(f Frame, body *model.Body) {
+func (e *Env) NoteShellVariables(f Frame, body *model.Body, script model.Value) {
 	if e.ccm || f.File.IsJinja {
 		return
 	}
-	for _, property := range []string{"command", "onlyif", "unless", "undo"} { // warnShortForm covers a name that is the command
-		for _, script := range body.Each(property) {
-			e.noteUnsetVariables(f, body, property, script)
-		}
-	}
-}
-
-func (e *Env) noteUnsetVariables(f Frame, body *model.Body, property string, script model.Value) {
 	if !strings.Contains(script.Text, "${") || !e.sink.Spend(script.Pos, budget.TextBytes, regexpCost*len(script.Text)) {
 		return
 	}
@@ -34,7 +26,6 @@ func (e *Env) noteUnsetVariables(f Frame, body *model.Body, property string, scr
 	if !usesShell && !isQuoted {
 		return
 	}
-	f.Property = property
 	for _, name := range e.names(f).FindUnsetInScript(script.Text, isQuoted) {
 		if !e.isInEnvironment(body, name) {
 			e.sink.Note(f.Problem(script.Pos, "the shell expands ${"+name+"} to nothing, unless something sets it",

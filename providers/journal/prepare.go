@@ -156,7 +156,7 @@ func (s Store) checkTrust(dir string, link bool) error {
 func checkOwn(path string, info fs.FileInfo) error {
 	switch uid, known := ownerOf(info); {
 	case known && uid != os.Geteuid():
-		return &Error{Message: fmt.Sprintf("cannot use state directory: %s is owned by %s, and this is %s; if the state is yours, as from a CI cache, give it back with chown -R; otherwise name another directory with --state-dir",
+		return &Error{Message: fmt.Sprintf("cannot use state directory: %s is owned by %s, and this is %s; if the state is yours, as from a CI cache, change the owner of the whole directory (chown -R); otherwise name another directory with --state-dir",
 			path, userName(uid), userName(os.Geteuid()))}
 	case known && (info.Mode()&0o002 != 0 || info.Mode()&0o020 != 0 && !hasPrivateGroup(path, info)):
 		return &Error{Message: fmt.Sprintf("cannot use state directory: others may write to %s; look at what is in it, then run chmod go-w %s%s", path, shelltext.Quote(path), adviceStateDir)}

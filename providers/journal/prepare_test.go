@@ -193,7 +193,7 @@ func open(t *testing.T, dir string, mode os.FileMode) {
 func TestStateOfAnotherUserIsRefused(t *testing.T) {
 	t.Parallel()
 	const flag = "; name another directory with --state-dir"
-	const chown = "; if the state is yours, as from a CI cache, give it back with chown -R; otherwise name another directory with --state-dir"
+	const chown = "; if the state is yours, as from a CI cache, change the owner of the whole directory (chown -R); otherwise name another directory with --state-dir"
 	rows := []struct {
 		name string
 		make func(t *testing.T, s Store)

@@ -19,7 +19,7 @@ func noteMissingDirs(m *model.Manifest, planned []model.Result) (notes []model.P
 		}
 		about := r.Spec.About()
 		switch {
-		case about.Surroundings.Cwd != "" && isMissing(about.Cwd) && !mayCreate(about.Cwd, changed, trees):
+		case lacksDeclaredDir(about) && !mayCreate(about.Cwd, changed, trees):
 			notes = append(notes, model.Problem{Pos: r.Pos, ID: r.ID(), Property: "cwd", Note: true, Advice: model.Advice{
 				Message:    about.Surroundings.Cwd + " does not exist, and no earlier resource creates it",
 				Suggestion: "correct the path, or create the directory first",
@@ -46,7 +46,10 @@ func mayCreate(dir string, changed, trees []string) bool {
 		slices.ContainsFunc(trees, func(tree string) bool { return disk.IsWithin(dir, tree) })
 }
 
-func isMissing(path string) bool {
-	_, err := os.Stat(path)
+func lacksDeclaredDir(about model.About) bool {
+	if about.Surroundings.Cwd == "" || about.Cwd == "" { // Cwd is unknown while the command waits for a fact
+		return false
+	}
+	_, err := os.Stat(about.Cwd)
 	return os.IsNotExist(err)
 }

@@ -98,7 +98,7 @@ func (r *run) checkMissingState(m *runState) *exit.Refusal {
 	}
 	problem := "no state of earlier runs in " + r.l.Report.State.Dir
 	if r.chooseOnMissingState(r.l) == "" && !m.isJournalLost && r.InPipeline {
-		r.scope.WarnNow(problem+": "+state.LostRefreshes, "give --on-missing-state refresh, or ignore for a first run")
+		r.scope.WarnNow(problem+": "+state.LostRefreshes, "give --on-missing-state refresh, or for a first run --on-missing-state ignore")
 	}
 	return r.checkOnMissingState(problem, "bring it back, or apply once with --on-missing-state refresh")
 }

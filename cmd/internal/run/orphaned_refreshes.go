@@ -50,6 +50,6 @@ func suggestDelivery(whole *model.Manifest, id string, publishers []string) stri
 		flags = []string{"--refresh and its new id"}
 	}
 	_, name, _ := strings.Cut(id, "#")
-	return fmt.Sprintf("if you renamed it, give it alias: %q, or apply once with %s; settle forget %s drops the old refresh",
+	return fmt.Sprintf("if you renamed it, give it alias: %q, or apply once with %s; after that refresh, or if none is needed, run settle forget %s",
 		name, strings.Join(flags, " or "), shelltext.Quote(id))
 }

@@ -64,7 +64,7 @@ type run struct {
 	end   exit.Ending
 
 	sources    model.PlannedFiles            // digests of the files that resources copy, for a saved plan
-	inputSums  map[string]checkout.InputSums // the same for the inputs of commands
+	inputSums  map[string]checkout.InputSums // digests of the inputs of commands, for a saved plan
 	done       map[string]model.Result       // results of earlier passes, by resource id
 	supervisor *supervisor.Supervisor
 	access     tested.Memory
@@ -170,7 +170,7 @@ func (r *run) admit(ctx context.Context) *exit.Refusal {
 	if refused := r.admitIdentity(ctx); refused != nil {
 		return refused
 	}
-	if err := r.state.Append(r.state.factRecords, false); err != nil {
+	if err := r.state.Append(r.state.nameRecords, false); err != nil {
 		return state.Refuse(err)
 	}
 	if err := r.state.recordRecovery(r.l); err != nil {

@@ -28,7 +28,7 @@ type runState struct {
 	manualRefreshes int  // number of refreshes that --refresh added to Owed
 
 	lastChange  string         // see model.SavedPlan
-	factRecords []model.Record // records from updateForNames; a refused run must not write them
+	nameRecords []model.Record // records from updateForNames; a refused run must not write them
 	refusal     *model.Problem // a plan's first "apply will refuse" warning
 
 	outdated *journal.Outdated // nil unless the state of the last apply was not saved
@@ -67,7 +67,7 @@ func (r *run) openState(ctx context.Context) (*runState, *exit.Refusal) {
 	if refused != nil {
 		return nil, refused
 	}
-	m.factRecords = m.updateForNames(l, false)
+	m.nameRecords = m.updateForNames(l, false)
 	if refused := r.handleMissingState(m); refused != nil {
 		_ = m.abandon() // nothing was written
 		return nil, refused

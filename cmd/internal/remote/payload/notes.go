@@ -47,18 +47,22 @@ func (p *Payload) ListAlerts() (alerts model.Problems) {
 	return alerts.Sort()
 }
 
-// ListCommonWarnings returns the warnings that the loads for all selected hosts have. It returns nil if a load is
-// incomplete without its host.
+// ListCommonWarnings returns the warnings that the loads for all selected hosts have. If a load lacks values of its
+// host, only the warnings about the text of commands and paths are certain.
 func (p *Payload) ListCommonWarnings() (common model.Problems) {
 	isFirst := true
 	for _, found := range p.checked {
-		if found == nil || found.NeedsHost || found.Incomplete {
+		if found == nil {
 			return nil
 		}
 		if isFirst {
 			common, isFirst = slices.Clone(found.Warnings), false
 		}
 		common = slices.DeleteFunc(common, func(w model.Problem) bool { return !slices.Contains(found.Warnings, w) })
+		if found.NeedsHost || found.Incomplete {
+			certain := []string{"command", "onlyif", "unless", "undo", "creates", "cwd"}
+			common = slices.DeleteFunc(common, func(w model.Problem) bool { return !slices.Contains(certain, w.Property) })
+		}
 	}
 	return common
 }

@@ -52,11 +52,11 @@ func predictIrreversible(r *model.Resource, planned *model.Result) string {
 func NoteBlocked(resources []model.Resource, results []model.Result) []model.Problem {
 	var irreversible, reversible []string
 	for n := range results {
-		switch r, o := &resources[n], &results[n]; {
-		case r.Type != "exec" || !o.Pending || o.Reversal == nil:
-		case predictIrreversible(r, o) != "" && r.Role == nil:
+		r, o := &resources[n], &results[n]
+		switch hasCommand, lacksUndo := classifyUndo(r, o); {
+		case lacksUndo && r.Role == nil:
 			irreversible = append(irreversible, o.ID)
-		case slices.ContainsFunc(o.Reversal.Subjects, func(s model.Subject) bool { return s.Part == model.Whole }):
+		case hasCommand:
 			reversible = append(reversible, o.ID)
 		}
 	}
@@ -81,6 +81,18 @@ func NoteBlocked(resources []model.Resource, results []model.Result) []model.Pro
 		Message:    "the undo of " + model.ListPaths(blocked) + " would not run, because there is no undo for " + model.ListPaths(blocking),
 		Suggestion: "add undo: skip to a command that only builds or tests",
 	}}}
+}
+
+// classifyUndo reports whether a planned `exec` has an `undo` command, or cannot be rolled back.
+func classifyUndo(r *model.Resource, planned *model.Result) (hasCommand, lacksUndo bool) {
+	if r.Type != "exec" || !planned.Pending {
+		return false, false
+	}
+	if waiting, lacksFact := r.Spec.(*model.Waiting); lacksFact {
+		return waiting.HasUndoCommand, waiting.LacksUndo
+	}
+	isCommand := func(s model.Subject) bool { return s.Part == model.Whole }
+	return planned.Reversal != nil && slices.ContainsFunc(planned.Reversal.Subjects, isCommand), predictIrreversible(r, planned) != ""
 }
 
 // selectRelated returns the ids that are direct or indirect dependencies or dependents of one of others.
