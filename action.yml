@@ -73,7 +73,7 @@ runs:
         case $AS_ROOT,$STATE_KEY in
         false,* | ,* | true,) exit 0 ;;
         true,*) echo "::error::as-root cannot be combined with state-key, because the cache cannot read root's state: remove one of them" ;;
-        *) echo "::error::as-root is neither true nor false: write one of them" ;;
+        *) echo "::error::as-root must be true or false" ;;
         esac
         exit 64
     - id: get
@@ -182,7 +182,7 @@ runs:
         path: .settle-state/.key
         key: ${{ steps.wanted.outputs.key }}
     # A command that publishes the checkout must not publish the state, so the state is elsewhere while settle runs.
-    # It returns afterwards: the path is a part of a cache's identity, and later steps of the job may use it.
+    # The step "back" moves it back: the path is a part of a cache's identity, and later steps of the job may use it.
     - id: move
       if: inputs.state-key != ''
       shell: bash
@@ -220,10 +220,8 @@ runs:
     - if: steps.move.outputs.copy != '' && steps.lookup.outputs.cache-matched-key == ''
       shell: bash
       run: |
-        problem="the cache has not saved the state, so the next job could lose a refresh"
-        if [ "${SETTLE_ON_MISSING_STATE-}" = ignore ]; then echo "::warning::$problem" && exit 0; fi
-        echo "::error::$problem. Nothing was applied: rerun the job, or set SETTLE_ON_MISSING_STATE=ignore to accept the risk"
-        exit 73
+        # No error, because some triggers get a read-only cache, and a saved cache can take minutes to appear.
+        echo "::warning::could not confirm that the state is in the cache, so the next job could lose a refresh. If this repeats, use a trigger that may write the cache, such as push"
     - id: settle
       shell: bash
       env: # not written into the script, where a title or a branch could become part of it

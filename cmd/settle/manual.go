@@ -61,6 +61,7 @@ var environmentVariables = []manpage.Entry{
 	{Name: "SETTLE_TEST_BEAT", Meaning: "for tests: the interval of the heartbeat over ssh, from which all waits for a new login follow"},
 	{Name: "SETTLE_DEBUG", Meaning: "not empty: a bug in settle (exit 70) prints its stack"},
 	{Name: "GOGC", Meaning: "target of the garbage collector, as in every Go program; default: 200"},
+	{Name: "SETTLE_ACTION_AS_ROOT", Meaning: "set by the GitHub action for as-root: settle then does not warn that another user owns the checkout"},
 	{Name: "SETTLE_FAILED", Meaning: "set to 1 for the undo command of an exec that has failed or was killed"},
 	{Name: "SETTLE_RUN_ID", Meaning: "set for every command: the id of the run and the number of the resource, appended to a value that exists already"},
 	{Name: "SETTLE_PROP_NAME", Meaning: "set for the program of a type: the property NAME. SETTLE_CHANGED names those that differ. SETTLE_WRITTEN_NAME is the path of a file as the manifest writes it"},

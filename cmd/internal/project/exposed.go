@@ -4,9 +4,11 @@ import (
 	"cmp"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/disk"
 	"github.com/settle-cm/settle/model/shelltext"
 	"github.com/settle-cm/settle/providers/files"
 	"github.com/settle-cm/settle/providers/proc"
@@ -42,7 +44,7 @@ func warnOfExposed(m *model.Manifest, read []string, redact func(string) string)
 			paths = append(paths, input)
 		}
 	}
-	path, entry := files.FindExposed(paths)
+	path, entry := files.FindExposed(slices.DeleteFunc(paths, isInTrustedCheckout))
 	if path == "" {
 		return nil
 	}
@@ -70,4 +72,11 @@ func WarnOfExposedFiles(paths []string) model.Problems {
 		return nil
 	}
 	return warnOfExposed(nil, paths, func(text string) string { return text })
+}
+
+// isInTrustedCheckout reports whether path is in the checkout of a GitHub job whose action has `as-root`. The runner's user
+// owns that checkout, and has sudo without a password anyway.
+func isInTrustedCheckout(path string) bool {
+	workspace := os.Getenv("GITHUB_WORKSPACE")
+	return os.Getenv("SETTLE_ACTION_AS_ROOT") == "true" && workspace != "" && disk.IsWithin(path, workspace)
 }

@@ -112,12 +112,14 @@ func (r *run) checkOutdatedState(m *runState) *exit.Refusal {
 		return refused
 	}
 	switch {
+	case m.recovery == nil && r.Mode == mode.Plan:
+		r.scope.Alert(health.OutdatedState+": "+state.LostRefreshes, "apply once with --on-missing-state refresh")
 	case m.recovery == nil:
 		r.scope.Alert(health.OutdatedState+": "+state.LostRefreshes, "if so, apply with --refresh ID")
 	case m.outdated.Handled != nil:
 		r.scope.Alert(health.OutdatedState, "an apply that reads all facts refreshes the remaining subscribers")
 	default:
-		r.scope.Alert(health.OutdatedState, "one apply refreshes every subscriber, and reruns every command with inputs")
+		r.scope.Alert(health.OutdatedState, "so the apply refreshes every subscriber, and reruns every command with inputs")
 	}
 	return nil
 }

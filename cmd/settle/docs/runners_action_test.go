@@ -21,7 +21,7 @@ var actionTests = map[string]func(*testing.T, *project){
 	"plan in a pull request":      testPullRequestSeesNewerState,
 	"killed job":                  testKilledJobLosesNoRefresh,
 	"cancelled job":               testCancelledJobSavesItsState,
-	"read-only cache":             testFailedSaveStopsTheApply,
+	"read-only cache":             testFailedSaveIsReported,
 	"published checkout":          testStateIsOutsideTheCheckout,
 	"flag names the state":        testFlagKeepsStateInTheCheckout,
 	"cache of 0.8":                testCacheOfAnEarlierRelease,

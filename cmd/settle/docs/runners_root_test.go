@@ -26,7 +26,7 @@ func testAsRoot(t *testing.T, p *project) {
 	p.job(push, settleStep("as-root: true")).mustFail("as-root needs sudo without a password")
 	p.shell(allowSudo)
 	p.job(push, settleStep("as-root: true, state-key: site")).mustFail("cannot be combined with state-key")
-	p.job(push, settleStep("as-root: sure")).mustFail("neither true nor false")
+	p.job(push, settleStep("as-root: sure")).mustFail("must be true or false")
 
 	const env = `  env: {PHRASE: correct-horse-battery, PYTHONPATH: /opt/lib, LINES_OF: "a\nb", odd-name: c}` + "\n"
 	r := p.job(push,

@@ -62,14 +62,15 @@ func testCancelledJobSavesItsState(t *testing.T, p *project) {
 	}
 }
 
-func testFailedSaveStopsTheApply(t *testing.T, p *project) {
+func testFailedSaveIsReported(t *testing.T, p *project) {
 	t.Helper()
 	p.checkReloads(p.apply().mustPass(), 1)
 	p.shell("touch /srv/ci/read-only; rm /srv/target/app.conf")
-	r := p.apply()
-	r.mustFail("Nothing was applied")
-	p.check(r, "no change", "test ! -e app.conf")
-	p.checkReloads(p.job(push, settleStep("state-key: site")+"  env: {SETTLE_ON_MISSING_STATE: ignore}\n").mustPass(), 1)
+	r := p.apply().mustPass()
+	if !strings.Contains(r.log, "could not confirm that the state is in the cache") {
+		t.Errorf("the job has no warning:\n%s", r.log)
+	}
+	p.checkReloads(r, 1)
 }
 
 func testStateIsOutsideTheCheckout(t *testing.T, p *project) {
