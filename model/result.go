@@ -88,7 +88,7 @@ func (r *Result) Blocks() bool {
 type Change struct {
 	DiffSum   string      // SHA-256 of Decision.Diff in hex, "" without a diff
 	FormerSum string      // the same of Decision.FormerDiff
-	PlainDiff string      // Decision.Diff, if Result.Diff has Decision.ShownDiff in its place, or hides a private key
+	PlainDiff string      // the original diff, if Result.Diff was changed for display
 	InputSum  string      // as in Decision
 	Shared    *SharedWork // as in Decision
 	Optional  bool        // as in Decision

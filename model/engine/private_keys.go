@@ -15,7 +15,7 @@ var (
 	keyData   = model.Pattern(`^[-+ ]\s*[A-Za-z0-9+/=]+\s*$`)
 	keyFiller = model.Pattern(`^[-+ ]\s*(\*\*\*|(Proc-Type|DEK-Info|Version|Comment): .*)?\s*$|^\\ `)
 	// inlineKey matches a key within one line: PEM in a JSON string, and the keys of age and WireGuard. The group stays visible.
-	inlineKey = model.Pattern(`(PRIVATE KEY-----|AGE-SECRET-KEY-|PrivateKey *= *)(?:\\[rn]| )*[A-Za-z0-9+/=]{40}[A-Za-z0-9+/=\\ ]*`)
+	inlineKey = model.Pattern(`(PRIVATE KEY-----|AGE-SECRET-KEY-|(?:Private|Preshared)Key *= *)(?:\\[rn]| )*[A-Za-z0-9+/=]{40}[A-Za-z0-9+/=\\ ]*`)
 	// seedLine matches a diff line with an ed25519 seed as Choria stores it.
 	seedLine = model.Pattern(`^[-+ ][0-9a-fA-F]{64}\s*$`)
 )
@@ -23,7 +23,7 @@ var (
 // hidePrivateKeys returns a unified diff with *** in place of private keys, and of the seed in a file named *.seed. The
 // other lines stay visible, such as a certificate in the same file, or a script that only mentions a key.
 func hidePrivateKeys(diff string) string {
-	if !strings.Contains(diff, "KEY") && !strings.Contains(diff, "PrivateKey") && !strings.Contains(diff, ".seed") {
+	if !strings.Contains(diff, "KEY") && !strings.Contains(diff, "Key") && !strings.Contains(diff, ".seed") {
 		return diff
 	}
 	lines := strings.Split(inlineKey().ReplaceAllString(diff, "$1***"), "\n")

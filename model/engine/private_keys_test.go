@@ -17,6 +17,7 @@ func TestHidePrivateKeys(t *testing.T) {
 		{"a certificate after the key", "+BEGIN|+DATA|+END|+certificate:|+DATA", "+BEGIN|+***|+END|+certificate:|+DATA"},
 		{"a key in JSON", `+"key": "BEGIN\nDATA\naa==\nEND\n",`, `+"key": "BEGIN***END\n",`},
 		{"age and WireGuard", "+AGE-SECRET-KEY-HEX|+PrivateKey = DATA|+PublicKey = DATA", "+AGE-SECRET-KEY-***|+PrivateKey = ***|+PublicKey = DATA"},
+		{"a preshared key", "-PresharedKey=DATA", "-PresharedKey=***"},
 		{"a script", "+if grep BEGIN a|+then|+exit 1", "+if grep BEGIN a|+then|+exit 1"},
 		{"a seed, and a checksum", "--- /a.seed|+++ /dev/null|-HEX|--- /b|+++ /b|+HEX", "--- /a.seed|+++ /dev/null|-***|--- /b|+++ /b|+HEX"},
 	} {

@@ -2,9 +2,13 @@ package redact
 
 import (
 	"reflect"
+	"slices"
 
 	"github.com/settle-cm/settle/model"
 )
+
+// idFields are the fields with ids of resources. Ids are not redacted, because references depend on them.
+var idFields = []string{"ID", "Alias", "Edges", "Failed", "Owed", "Repaired"}
 
 // RedactData redacts, in place, the reports and all other exported strings that can be reached from pointer. A command
 // calls it before it formats its result for people, so that a new field or page needs no code for secrets. Redacting
@@ -34,7 +38,9 @@ func (s *Set) redactValue(v reflect.Value) {
 		}
 	case reflect.Struct:
 		for i := range v.NumField() {
-			s.redactValue(v.Field(i))
+			if !slices.Contains(idFields, v.Type().Field(i).Name) {
+				s.redactValue(v.Field(i))
+			}
 		}
 	case reflect.Map:
 		for key, value := range v.Seq2() {

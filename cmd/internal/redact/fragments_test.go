@@ -46,10 +46,19 @@ func TestValuesAddedOneByOneCostLittle(t *testing.T) {
 func TestListFieldSecrets(t *testing.T) {
 	got := redact.ListFieldSecrets([]string{
 		`{"user": "ana", "password": "a", "private_key": "b", "private_key_id": "id", "token_uri": "url"}`,
-		`[{"clientSecret": "c", "auths": {"host": {"auth": "d"}}, "token": {"type": "bearer"}}]`,
+		`[{"clientSecret": "c", "auths": {"host": {"auth": "dXNlcjpwYXNz"}}, "auth": "basic", "token": {"type": "bearer"}}]`,
 		`{password: no JSON}`,
 	})
-	if want := []string{"a", "b", "c", "d"}; !slices.Equal(got, want) {
+	if want := []string{"a", "b", "c", "dXNlcjpwYXNz"}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestRedactDataKeepsIDs(t *testing.T) {
+	var s redact.Set
+	s.Add("shop-production")
+	rows := []struct{ ID, Description string }{{"exec#shop-production", "for shop-production"}}
+	if s.RedactData(&rows); rows[0].ID != "exec#shop-production" || rows[0].Description != "for ***" {
+		t.Errorf("got %q", rows)
 	}
 }

@@ -9,7 +9,7 @@ import (
 )
 
 // secretField matches the name of a JSON field that usually contains a secret, such as private_key or clientSecret.
-var secretField = model.Pattern(`(?i)(token|secret|pass(word|wd|phrase)|(api|access|secret|private)[-_]?key|^auth)$`)
+var secretField = model.Pattern(`(?i)(token|secret|pass(word|wd|phrase)|^pass|(api|account|access|secret|private)[-_]?key)s?$`)
 
 // ListFieldSecrets returns the strings under names such as `password` in those secrets that are JSON documents. A command
 // often prints such a field alone, or the document in another layout.
@@ -36,7 +36,9 @@ func appendFieldSecrets(values []string, node any, isSecret bool) []string {
 		}
 	case map[string]any:
 		for name, field := range node {
-			values = appendFieldSecrets(values, field, secretField().MatchString(name))
+			text, _ := field.(string)
+			isRegistryLogin := name == "auth" && len(text) >= minEnvironLength // a short value names a method, such as basic
+			values = appendFieldSecrets(values, field, isRegistryLogin || secretField().MatchString(name))
 		}
 	}
 	return values

@@ -33,12 +33,12 @@ type Set struct {
 	newest    *batch
 }
 
-// Add adds values to the set, with their ListFieldSecrets. It does nothing to a nil Set.
+// Add adds values to the set. It does nothing to a nil Set.
 func (s *Set) Add(values ...string) {
 	if s == nil {
 		return
 	}
-	if added := s.insert(slices.Concat(values, ListFieldSecrets(values))); len(added) > 0 && s.OnAdd != nil {
+	if added := s.insert(values); len(added) > 0 && s.OnAdd != nil {
 		s.OnAdd(added)
 	}
 }

@@ -2,6 +2,7 @@ package run
 
 import (
 	"github.com/settle-cm/settle/cmd/internal/health"
+	"github.com/settle-cm/settle/cmd/internal/redact"
 	"github.com/settle-cm/settle/cmd/internal/run/undo"
 )
 
@@ -12,7 +13,7 @@ func (r *run) saveHealthChecks() error {
 	}
 	store := r.l.Store
 	apply := health.Apply{
-		Manifest: r.scope.FindWhole(), Types: r.l.Types, Report: &r.l.Report, Secrets: r.l.Secrets,
+		Manifest: r.scope.FindWhole(), Types: r.l.Types, Report: &r.l.Report, Secrets: append(redact.ListFieldSecrets(r.l.Secrets), r.l.Secrets...),
 		IsWhole: r.Selection.SelectsAll() && r.isComplete(), IsHeld: undo.DecodeHolds(store.ReadHold()).ApplyToFullRuns(),
 	}
 	return r.state.locked.SaveQuestions(apply.Update(health.DecodeQuestions(store.ReadQuestions())).Encode())

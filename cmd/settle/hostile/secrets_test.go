@@ -17,7 +17,7 @@ const leaking = `edition: 3
 name: leaking
 secrets: [LOGIN, ACCOUNT]
 checks:
-  site: {provider: shell, command: echo marker $LOGIN $NPM_TOKEN; false, patience: 0}
+  site: {provider: shell, command: echo marker $LOGIN $NPM_TOKEN $FIELD; false, patience: 0}
 resources:
   - file:
       - npmrc: {path: npmrc, content: "marker ${env.NPM_TOKEN}\n", description: "marker ${env.NPM_TOKEN}"}

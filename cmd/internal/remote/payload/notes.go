@@ -141,7 +141,7 @@ func (p *Payload) noteSeeds(pack *site.Pack) (notes model.Problems) {
 	for _, name := range pack.Seeds {
 		notes = append(notes, model.Problem{Pos: model.Pos{File: filepath.Base(p.Path)}, Note: true, Advice: model.Advice{
 			Message:    "the host gets " + name + ", which is a private key of Choria",
-			Suggestion: "unless the host needs it, name it in " + bundle.IgnoreFile,
+			Suggestion: "if no host needs it, name it in " + bundle.IgnoreFile,
 		}})
 	}
 	return notes

@@ -210,7 +210,8 @@ func (p *Publisher) finished(n int, result *model.Result) {
 
 // reportResource turns a result into its part of the report.
 func (p *Publisher) reportResource(n int, result *model.Result) *model.ResourceReport {
-	p.resources[n] = model.NewResourceReport(&p.run.Manifest.Resources[n], result, p.redact)
+	p.resources[n] = model.NewResourceReport(&p.run.Manifest.Resources[n], result, p.run.Redact)
+	p.resources[n] = *p.Masks.RedactResource(&p.resources[n])
 	p.markLogged("", &p.resources[n])
 	return &p.resources[n]
 }

@@ -10,7 +10,7 @@ func (c *Console) WriteMasks(commands []byte) {
 		return
 	}
 	c.notesMask.Do(func() {
-		c.PrintText("note: standard error is a file, so settle writes no masks, and GitHub may show its secrets in later steps; redirect only standard output")
+		c.PrintText("note: standard error is a file, so settle writes no masks, and GitHub may show the manifest's secrets in later steps; redirect only standard output")
 	})
 }
 
