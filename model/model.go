@@ -298,6 +298,8 @@ type About struct {
 	Independent bool
 
 	Surroundings Surroundings // of a command
+	// Environ is the property environment as KEY=VALUE, for a type that does not call Stage.CommandStarts.
+	Environ []string
 
 	Stays bool     // of a step of Type.Remove: it keeps the object, whatever runs before
 	Paths []string // of such a step: where its object lies, unless that is a path itself

@@ -1,6 +1,7 @@
 package provision
 
 import (
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -48,8 +49,27 @@ func (s *server) decodeDelegation(b *model.Body) {
 	s.id = b.Ref.String()
 	b.Delegation = &model.Delegation{
 		Identity: s.identity, Programs: s.listHelperFiles(), Keys: []string{s.signingKey, s.signingToken}, Problems: listUntrusted(b),
-		Serve: s.serve, ListNotes: func(on model.Controller) []string { return s.localize(on).noteSignerExpiry() },
+		Serve: s.serve, ListNotes: func(on model.Controller) []string { return s.localize(on).noteControllerFiles(on.IsPlan) },
 	}
+}
+
+// noteControllerFiles returns the notes about the controller's files. A plan also gets the reasons why a call would not
+// succeed now, which the host cannot see.
+func (s *server) noteControllerFiles(isPlan bool) []string {
+	notes := s.noteSignerExpiry()
+	if !isPlan || len(s.helper) == 0 {
+		return notes
+	}
+	if _, err := s.w.LookPath(s.helper[0], s.base.Dir, s.w.Command(s.base, s.helper).Path); err != nil {
+		notes = append(notes, "the controller cannot run the helper: "+err.Error())
+	}
+	if _, err := os.Stat(s.signingKey); s.signingKey != "" && err != nil {
+		notes = append(notes, "the controller cannot find jwt_signing_key "+s.signingKey+"; correct the path")
+	}
+	if _, err := os.Lstat(s.pauseFile); err == nil {
+		notes = append(notes, "provisioning is paused on the controller; remove "+s.pauseFile+" to resume")
+	}
+	return notes
 }
 
 func refuseEnvironment(b *model.Body) {
@@ -74,7 +94,7 @@ func listUntrusted(b *model.Body) (problems model.Problems) {
 			problems = append(problems, model.Problem{Pos: b.Pos, ID: id, Property: property, Advice: model.Advice{
 				Message: "with helper_on: controller your machine must evaluate this, but it depends on a host's facts or environment, " +
 					"on a hierarchy that reads them, or on a locked secret",
-				Suggestion: "use inventory.name, inventory.groups or a variable from the file of hosts",
+				Suggestion: "use inventory.name, inventory.groups or a variable from the file of hosts; write a path without ${env.…}, which is the host's",
 			}})
 		}
 	}

@@ -34,7 +34,7 @@ func Type(opts Options) model.Type {
 func (s *server) About() model.About {
 	about := model.About{
 		Command: s.text, Creates: s.creates, MayChange: true, Journaled: true, KeepsState: true,
-		Surroundings: s.surroundings,
+		Surroundings: s.surroundings, Environ: s.env,
 	}
 	if s.runsHelperHere() {
 		about.Cwd, about.Inputs = s.base.Dir, s.base.FilesOf(s.helper)

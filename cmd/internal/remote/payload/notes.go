@@ -114,7 +114,7 @@ func listNames(names []string) string {
 func (p *Payload) noteHeld(found *inspection, pack *site.Pack) (notes model.Problems) {
 	missed := map[site.Fate][]string{}
 	by := map[site.Fate]*model.Resource{}
-	readers := p.listReaders(found.Manifest)
+	readers := p.listReaders(found)
 	for _, name := range slices.Sorted(maps.Keys(pack.Held)) {
 		fate := pack.Held[name]
 		at := slices.IndexFunc(readers, func(r reader) bool { return r.misses(name, fate) })
@@ -150,7 +150,7 @@ func (p *Payload) noteSeeds(pack *site.Pack) (notes model.Problems) {
 // findMissedCopies returns an error (a note before edition 3) for each file in a copied directory that is withheld as a
 // suspected password. If the suspicion is wrong, the copy would omit or purge the file.
 func (p *Payload) findMissedCopies(found *inspection, pack *site.Pack) (problems model.Problems) {
-	for _, r := range p.listReaders(found.Manifest) {
+	for _, r := range p.listReaders(found) {
 		for _, name := range slices.Sorted(maps.Keys(pack.Held)) {
 			if r.isCopied && pack.Held[name] == site.Key && site.IsBelow(name, r.dir) {
 				isNote := !model.KeepsPasswordFilesBehind.In(p.site.Edition)
@@ -182,7 +182,8 @@ func (r reader) misses(name string, fate site.Fate) bool {
 }
 
 // listReaders returns the resources that copy a project directory or run a command in one, without duplicates.
-func (p *Payload) listReaders(m *model.Manifest) (readers []reader) {
+func (p *Payload) listReaders(found *inspection) (readers []reader) {
+	m := found.Manifest
 	add := func(r *model.Resource, dir string, isCopied bool) {
 		dir, isLocal := site.Local(dir)
 		name, _ := filepath.Rel(p.site.Dir, dir) // cannot fail: both paths are absolute
@@ -191,7 +192,7 @@ func (p *Payload) listReaders(m *model.Manifest) (readers []reader) {
 		}
 	}
 	for n := 0; m != nil && n < len(m.Resources); n++ {
-		if r := &m.Resources[n]; r.Off == "" {
+		if r := &m.Resources[n]; r.Off == "" && found.FindDelegated(r.ID()) == nil {
 			about := r.Spec.About()
 			add(r, about.Cwd, false)
 			for _, source := range about.Sources {

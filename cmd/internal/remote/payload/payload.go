@@ -295,7 +295,7 @@ func (p *Payload) prepare(ctx context.Context, h *hosts.Host, describe func(ansi
 	}
 	request.VarFiles, request.Inventory.Answers = p.inspector.varFiles(h), found.answers
 	calls := p.newCallServer(ctx, h)
-	request.OnceNotes = append(p.noteSeeds(pack), calls.noteFiles()...)
+	request.OnceNotes = slices.Concat(p.noteSeeds(pack), p.noteKeysInProject(h), calls.noteFiles())
 	for name, fate := range pack.Held {
 		request.Site.Held[name] = fate.Explain()
 	}

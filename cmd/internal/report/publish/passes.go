@@ -2,6 +2,7 @@ package publish
 
 import (
 	"github.com/settle-cm/settle/cmd/internal/mode"
+	"github.com/settle-cm/settle/cmd/internal/redact"
 	"github.com/settle-cm/settle/cmd/internal/report/escape"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
 	"github.com/settle-cm/settle/cmd/internal/runinfo"
@@ -22,6 +23,9 @@ func (p Progress) Watch(resources []model.Resource, done map[string]model.Result
 	p.pass = pass{
 		resources: make([]model.ResourceReport, len(resources)), times: make([]model.Times, len(resources)),
 		published: make([]bool, len(resources)), hasLines: make([]bool, len(resources)),
+	}
+	for n := range resources {
+		p.EnvironSecrets.Add(redact.ListEnvironSecrets(resources[n].Spec.About().Environ)...)
 	}
 	if before.published == nil {
 		p.run.Manifest = m
