@@ -158,7 +158,7 @@ func (l *loaded) noteEarlyFact(all []model.Resource, r *model.Resource) {
 	if !isFact || reader.IsLate() {
 		return
 	}
-	if r.Spec.About().Guarded { // set for a fact with `command`, which may not need what the required command does
+	if r.Spec.About().Guarded { // the fact has `command`, and not `file`
 		return
 	}
 	for _, e := range r.Upstream {

@@ -140,7 +140,10 @@ func (s *SavedPlan) DescribeChanges(m *Manifest, files PlannedFiles, position st
 // describeOtherHash says why a manifest whose files are as planned has another hash: by its values, or by the library.
 func (s *SavedPlan) describeOtherHash(m *Manifest, sum KeyedSum) string {
 	values := "its values are not those that were planned: give the same --var, --var-file, --fact, --facts-file and environment"
-	if len(m.SecretValues) > 0 {
+	readsEnvironment := func(r Resource) bool {
+		return slices.ContainsFunc(r.Values, func(v ValueUse) bool { return strings.Contains(v.Expression, "env.") })
+	}
+	if len(m.SecretValues) > 0 || slices.ContainsFunc(m.Resources, readsEnvironment) {
 		values += "; if a token differs in each job, let the command inherit it from the environment, and name it only under secrets"
 	}
 	library := "it was saved by settle " + s.Version + ", whose library "

@@ -100,7 +100,16 @@ func (d *decoder) wait(body *model.Body, r *resource, spec model.Spec, off strin
 // describeCommand copies to w what a plan can show of an `exec` before its facts are read.
 func describeCommand(body *model.Body, r *resource, about model.About, w *model.Waiting) {
 	w.Surroundings = about.Surroundings
-	if body.Type == "exec" && !about.Check && !about.Reboots {
+	if body.Type != "exec" {
+		return
+	}
+	shown := map[string]*string{"cwd": &w.Surroundings.Cwd, "user": &w.Surroundings.User, "environment": &w.Surroundings.Variables}
+	for property, text := range shown {
+		if r.wrong[property] {
+			*text = "(depends on a fact)"
+		}
+	}
+	if !about.Check && !about.Reboots {
 		w.LacksUndo = !body.Has("undo") && !r.wrong["undo"]
 		w.HasUndoCommand = !w.LacksUndo && !slices.Contains([]string{"again", "skip", "false"}, body.Text("undo"))
 	}

@@ -11,7 +11,8 @@ import (
 // noteMissingDirs returns a note for each planned command whose `cwd` does not exist, unless an earlier change may create
 // it. An earlier command or package may create anything, also without a declared dependency.
 func noteMissingDirs(m *model.Manifest, planned []model.Result) (notes []model.Problem) {
-	var changed, trees []string // the paths of the earlier changes, with and without plain directories
+	var changed []string // the paths of the earlier changes
+	var trees []string   // the changed paths that may bring subdirectories, such as a symlink or a copied tree
 	for _, n := range m.Order {
 		r := &m.Resources[n]
 		if !isDue(planned[n].Status) || r.Removal {

@@ -117,11 +117,16 @@ func (c *Command) Run(ctx context.Context) exit.Ending {
 	if refused = c.keepLastRollout(ctx, run); refused != nil {
 		return c.refuseAll(exit.Ending{Refused: refused, Report: &report, Cause: context.Cause(ctx)})
 	}
-	if load != nil && !c.Payload.IsLenient && !c.Confirm { // with --confirm, the plan shows them
+	c.printManifestWarnings(load)
+	return c.drive(ctx, run, load)
+}
+
+// printManifestWarnings prints the manifest's warnings before any host starts. With --confirm, the plan shows them.
+func (c *Command) printManifestWarnings(load *payload.Payload) {
+	if load != nil && !c.Payload.IsLenient && !c.Confirm {
 		c.Publish.Printed = map[string]bool{}
 		c.Publish.PrintEarly(load.ListCommonWarnings())
 	}
-	return c.drive(ctx, run, load)
 }
 
 // findLogin returns the login of any inventory host, selected or not, or nil.

@@ -92,7 +92,7 @@ func (s *Supervisor) saveHolds(ctx context.Context, added undo.Holds) error {
 		if hold == nil {
 			continue
 		}
-		if s.comparesInputs(hold) {
+		if hold.EndsByInputs() {
 			hold.KeepInputs(s.hashInputs(ctx))
 		}
 		kept = append(kept, hold)

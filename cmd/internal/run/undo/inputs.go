@@ -38,6 +38,9 @@ func (h *Hold) KeepInputs(now TrackedInputs) {
 	kept := TrackedInputs{}
 	maps.Copy(kept, h.Inputs)
 	for key, digests := range now {
+		if len(kept[key]) > 0 && !slices.Contains(kept[key], digests[0]) {
+			continue // edited before this run, which may end the hold in a later run
+		}
 		first := kept[key][:min(1, len(kept[key]))]
 		kept[key] = slices.Compact(slices.Concat(first, digests))
 	}
