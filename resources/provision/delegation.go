@@ -53,8 +53,8 @@ func (s *server) decodeDelegation(b *model.Body) {
 	}
 }
 
-// noteControllerFiles returns the notes about the controller's files. A plan also gets the reasons why a call would not
-// succeed now, which the host cannot see.
+// noteControllerFiles returns the notes about the controller's files. A plan also gets notes for a missing helper or signer
+// and for a pause, which the host cannot see.
 func (s *server) noteControllerFiles(isPlan bool) []string {
 	notes := s.noteSignerExpiry()
 	if !isPlan || len(s.helper) == 0 {
@@ -63,8 +63,10 @@ func (s *server) noteControllerFiles(isPlan bool) []string {
 	if _, err := s.w.LookPath(s.helper[0], s.base.Dir, s.w.Command(s.base, s.helper).Path); err != nil {
 		notes = append(notes, "the controller cannot run the helper: "+err.Error())
 	}
-	if _, err := os.Stat(s.signingKey); s.signingKey != "" && err != nil {
-		notes = append(notes, "the controller cannot find jwt_signing_key "+s.signingKey+"; correct the path")
+	for _, file := range []struct{ property, path string }{{"jwt_signing_key", s.signingKey}, {"jwt_signing_token", s.signingToken}} {
+		if _, err := os.Stat(file.path); file.path != "" && err != nil {
+			notes = append(notes, "the controller cannot find "+file.property+" "+file.path+"; correct the path")
+		}
 	}
 	if _, err := os.Lstat(s.pauseFile); err == nil {
 		notes = append(notes, "provisioning is paused on the controller; remove "+s.pauseFile+" to resume")

@@ -119,7 +119,7 @@ func (r *run) checkOutdatedState(m *runState) *exit.Refusal {
 	case m.outdated.Handled != nil:
 		r.scope.Alert(health.OutdatedState, "an apply that reads all facts refreshes the remaining subscribers")
 	default:
-		r.scope.Alert(health.OutdatedState, "so the apply refreshes every subscriber, and reruns every command with inputs")
+		r.scope.Alert(health.OutdatedState, "the apply refreshes every subscriber, and reruns every command with inputs")
 	}
 	return nil
 }

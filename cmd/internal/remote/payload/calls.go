@@ -5,6 +5,7 @@ import (
 	"os"
 	"slices"
 
+	"github.com/settle-cm/settle/cmd/internal/redact"
 	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
 	"github.com/settle-cm/settle/cmd/internal/remote/site"
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
@@ -59,6 +60,7 @@ func (p *Payload) newCallServer(ctx context.Context, h *hosts.Host) *callServer 
 			s.grants = append(s.grants, grant{d, maxTraversals * selected[i].Tries})
 		}
 	}
+	s.on.Secrets = append(redact.ListFieldSecrets(s.on.Secrets), s.on.Secrets...)
 	return s
 }
 

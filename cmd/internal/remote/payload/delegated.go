@@ -140,7 +140,7 @@ func (p *Payload) SumHelpers(h *hosts.Host) (sums string) {
 }
 
 // noteKeysInProject returns a note for each signing key that only helper_on: controller keeps from the hosts. A manifest
-// without that key in the same directory would send it.
+// without helper_on in the same directory would send it.
 func (p *Payload) noteKeysInProject(h *hosts.Host) (notes model.Problems) {
 	for _, d := range p.listDelegated(h) {
 		for _, key := range d.Keys {

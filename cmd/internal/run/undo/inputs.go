@@ -33,13 +33,14 @@ func (d Digester) HashInputs(moments ...map[string]checkout.InputSums) TrackedIn
 func (h *Hold) EndsByInputs() bool { return h.Cause != nil && !h.IsOfFailure && !h.followsLockOut() }
 
 // KeepInputs adds the digests of a run that has kept the hold to h.Inputs. Of the earlier digests it keeps only the
-// first, which a fresh checkout of the rolled-back commit has.
+// first, which a fresh checkout of the rolled-back commit has. It skips an input that was edited before the run, so that
+// a later run can still end the hold.
 func (h *Hold) KeepInputs(now TrackedInputs) {
 	kept := TrackedInputs{}
 	maps.Copy(kept, h.Inputs)
 	for key, digests := range now {
 		if len(kept[key]) > 0 && !slices.Contains(kept[key], digests[0]) {
-			continue // edited before this run, which may end the hold in a later run
+			continue
 		}
 		first := kept[key][:min(1, len(kept[key]))]
 		kept[key] = slices.Compact(slices.Concat(first, digests))
