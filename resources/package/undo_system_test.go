@@ -12,7 +12,7 @@ func (h *host) testUndo() {
 	if got := h.Shell(h.t, "cat /etc/tool.conf; apt-mark showauto; apt-mark showhold"); got != "mine\nlib\n" {
 		h.t.Errorf("configuration, automatic and held packages: %q", got)
 	}
-	h.exits(0, "it upgrades tool", "plan --undo manual", "tool: {ensure: latest}")
+	h.exits(0, "it upgrades tool", "plan -v --undo manual", "tool: {ensure: latest}")
 
 	// No source has the former version.
 	h.Shell(h.t, `apt-get -qy install mta 2>&1; sed -i '/^Package: mta$/,/^$/s/^Version: .*/Version: 0.9/' /var/lib/dpkg/status`)
