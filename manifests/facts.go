@@ -30,12 +30,15 @@ func (l *loaded) takeOutFacts() {
 	}
 	order := m.Order
 	m.Order = nil
+	followsOpener := make([]bool, len(all))
 	for _, n := range order {
 		r := &all[n]
+		followsOpener[n] = slices.ContainsFunc(r.Upstream, func(e model.Edge) bool { return followsOpener[e.On] || all[e.On].IsOpener() })
 		l.noteEarlyFact(all, r)
 		inheritFromFacts(all, index, r)
 		if needed[n] {
 			l.facts = append(l.facts, l.describeFact(all, r))
+			l.facts[len(l.facts)-1].FollowsOpener = followsOpener[n]
 		}
 		if _, isAssumed := l.src.AssumedFacts[r.ID()]; isAssumed {
 			l.assumed = append(l.assumed, l.describeFact(all, r))

@@ -338,7 +338,18 @@ func loadRound(src Source, types schema.Types, keepBodies bool, rounds *outputs.
 	l.findShared()
 	l.takeOutFacts()
 	l.addDigests()
+	disableRequests(m)
 	return l
+}
+
+// disableRequests turns off the commands with `on_request`, until a selection names them. It comes last, so that they are
+// validated and ordered like other commands.
+func disableRequests(m *model.Manifest) {
+	for n := range m.Resources {
+		if r := &m.Resources[n]; r.OnRequest && r.Off == "" {
+			r.Off, r.OffBy = "skipped (on_request): --only does not name it", model.OffCause{Property: "on_request"}
+		}
+	}
 }
 
 // refuseLockedName refuses a name that depends on an encrypted file which was not opened: without

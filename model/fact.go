@@ -22,6 +22,8 @@ type Fact struct {
 	After []string   // ids of the resources that must run before the fact is read
 	Spec  FactReader // nil while the declaration depends on another unread fact
 	Err   error      // set if reading the fact failed
+
+	FollowsOpener bool // it depends on the opener of a CommandPair, also indirectly
 }
 
 // FactReader is the Spec of a fact or a health check.
@@ -37,6 +39,9 @@ type Reading struct {
 	Err       error
 	IsMissing bool // Err means that the file or the program does not exist
 	MayPrune  bool // the fact has `prune: true`
+	// FollowsOpener is copied from Fact. Resources keep their dependency on such a fact after it is read, so that they
+	// stay inside the CommandPair.
+	FollowsOpener bool
 }
 
 // Waiting is the placeholder Spec for a resource that uses an unread fact. It keeps the resource and its known dependencies

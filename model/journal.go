@@ -20,7 +20,7 @@ const (
 	RecordProcess    RecordKind = "pid"      // it started this process: Run, ID, Process; compacted also Tag
 	RecordEnded      RecordKind = "end"      // it ended: Run, ID, Alias, End, Absent
 	RecordSettled    RecordKind = "settle"   // a check decided not to act, which settles its owed refreshes: Run, ID, Alias
-	RecordOwed       RecordKind = "owe"      // a refresh is owed: ID (subscriber), By, Run (since)
+	RecordOwed       RecordKind = "owe"      // a refresh is owed: ID (subscriber), By, Run (since), IsCleanup
 	RecordUnfinished RecordKind = "mark"     // an attempt left creates unfinished: ID, Run (of the attempt), Left
 	RecordLastState  RecordKind = "last"     // the last state of a resource, "" when it is unknown: Run, ID, Alias, LastState; or Creation or Suspension alone
 	RecordManifest   RecordKind = "manifest" // the manifest that the state belongs to: Path
@@ -84,6 +84,8 @@ type Record struct {
 
 	Absent []string `json:"absent,omitempty"` // Creates.Sum of each `creates` path that is missing at this moment
 	Left   []string `json:"left,omitzero"`    // see Memory.LeftPaths
+
+	IsCleanup bool `json:"cleanup,omitempty"` // as in OwedRefresh
 }
 
 // ByHand takes the place of the publisher in a refresh that a user has asked for.
@@ -97,6 +99,8 @@ type OwedRefresh struct {
 	ID    string // the subscriber
 	By    string // the publisher, "" when it is owed because the state was lost
 	Since string // the run
+
+	IsCleanup bool // ID is the closer of a CommandPair, and By its opener
 }
 
 // StrayProcess is a process of an attempt that has no end in the journal.
@@ -178,7 +182,7 @@ func (m *Memory) Owe(records []Record) {
 	for _, r := range records {
 		known := slices.ContainsFunc(m.Owed, func(o OwedRefresh) bool { return o.ID == r.ID && o.By == r.By })
 		if r.Kind == RecordOwed && !known {
-			m.Owed = append(m.Owed, OwedRefresh{r.ID, r.By, r.Run})
+			m.Owed = append(m.Owed, OwedRefresh{r.ID, r.By, r.Run, r.IsCleanup})
 		}
 	}
 	m.indexOwed()
@@ -331,7 +335,7 @@ func (m *Memory) Records() []Record {
 		records = append(records, s.Record())
 	}
 	for _, owed := range m.Owed {
-		records = append(records, Record{Kind: RecordOwed, ID: owed.ID, By: owed.By, Run: owed.Since})
+		records = append(records, Record{Kind: RecordOwed, ID: owed.ID, By: owed.By, Run: owed.Since, IsCleanup: owed.IsCleanup})
 	}
 	for _, id := range slices.Sorted(maps.Keys(m.Reboots)) {
 		records = append(records, m.Reboots[id])
@@ -348,13 +352,13 @@ func HasState(records []Record) bool {
 	})
 }
 
-// OweAll returns the records that owe one refresh to every subscriber of a
+// OweAll returns the records that owe one refresh to every subscriber and closer of a
 // manifest. It is for a lost state, which no longer tells which publisher changed.
 func OweAll(manifest *Manifest, run string) []Record {
 	var records []Record
 	for i := range manifest.Resources {
-		if r := &manifest.Resources[i]; r.Subscribes() && r.Off == "" {
-			records = append(records, Record{Kind: RecordOwed, ID: r.ID(), Run: run})
+		if r := &manifest.Resources[i]; (r.Subscribes() || r.IsCloser()) && r.Off == "" {
+			records = append(records, Record{Kind: RecordOwed, ID: r.ID(), Run: run, IsCleanup: r.IsCloser()})
 		}
 	}
 	return records

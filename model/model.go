@@ -106,9 +106,10 @@ const (
 	ByInputs // another resource makes one of its inputs
 	ByObject // another resource owns or provides an object that it needs, such as its user
 	ByType   // the key before of a type with a program; pruning keeps the object until this resource has run
+	ByPair   // a closer waits for the inside of its CommandPair, and an opener for its closer's other dependencies
 )
 
-var edgeKinds = [...]string{"require", "subscribe", "before", "notify", "parent", "source", "inputs", "object", "object"}
+var edgeKinds = [...]string{"require", "subscribe", "before", "notify", "parent", "source", "inputs", "object", "object", "pair"}
 
 // String returns the property that made the edge, or "parent" for a directory.
 func (k EdgeKind) String() string { return edgeKinds[k] }
@@ -129,6 +130,7 @@ type Resource struct {
 	Own           bool     // it has own: true, so pruning also removes the objects that it has found in place
 	Backup        bool     // it has backup: true
 	Stays         bool     // it has undo: false
+	OnRequest     bool     // it has on_request: true; see AwaitsRequest
 	Pins          []string // ids of the resources whose changes an undo leaves once it has run
 	Removal       bool     // it is not declared: it removes an object that has left the manifest
 	Upstream      []Edge   // in the order of the file: require, subscribe, then edges written at the other end
@@ -154,6 +156,7 @@ type Resource struct {
 	Defaults               []string      // of a type with a program: the properties that its declaration leaves out
 	IsKnown                bool          // it, or a role instance that declares it, is not new on this machine; only set with Role
 	Sharing                *Sharing      // nil unless instances with different requirements share it
+	Pair                   *CommandPair  // nil unless it is an opener or a closer
 	Verbs                  Verbs         // of its type
 	Digests                ResourceDigests
 	Spec                   Spec

@@ -142,7 +142,7 @@ func (f *replayState) addRecord(record Record) {
 	case RecordSettled:
 		f.settle(record.ID, record.Alias)
 	case RecordOwed:
-		f.owe(OwedRefresh{record.ID, record.By, record.Run})
+		f.owe(OwedRefresh{record.ID, record.By, record.Run, record.IsCleanup})
 	case RecordUnfinished:
 		f.unfinished[record.ID] = record.Run
 		f.setLeftPaths(record.ID, record.Left)
@@ -278,7 +278,7 @@ func (f *replayState) forgetReboot(ids ...string) {
 // oweSubscribers adds a refresh for each subscriber of an attempt.
 func (f *replayState) oweSubscribers(began Record) {
 	for _, subscriber := range began.Subscribers {
-		f.owe(OwedRefresh{subscriber, began.ID, began.Run})
+		f.owe(OwedRefresh{subscriber, began.ID, began.Run, false})
 	}
 }
 

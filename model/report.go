@@ -70,6 +70,8 @@ type Summary struct {
 	Owed    int // refreshes owed at the end of the run: one for each subscriber and publisher
 	OwedTo  int // resources that these are owed to; 0 when that is not known
 	Count   [len(statusNames)]int
+
+	Cleanups int // how many of OwedTo are closers whose opener has run
 }
 
 var (
@@ -92,22 +94,34 @@ func Summarize(plan bool, resources []ResourceReport, owed int) Summary {
 
 // SetOwed counts the refreshes that are owed at the end of the run.
 func (s *Summary) SetOwed(owed []OwedRefresh) {
-	to := map[string]bool{}
-	for _, o := range owed {
-		to[o.ID] = true
+	to := mapOwedCauses(owed)
+	s.Owed, s.OwedTo, s.Cleanups = len(owed), len(to), 0
+	for _, cause := range to {
+		if cause.Property != "" {
+			s.Cleanups++
+		}
 	}
-	s.Owed, s.OwedTo = len(owed), len(to)
+}
+
+// mapOwedCauses returns a CauseOwed for each subscriber. For a cleanup, its Property is "closes".
+func mapOwedCauses(owed []OwedRefresh) map[string]Cause {
+	to := map[string]Cause{}
+	for _, o := range owed {
+		cause := Cause{Kind: CauseOwed, Property: to[o.ID].Property}
+		if o.IsCleanup {
+			cause.Property = "closes"
+		}
+		to[o.ID] = cause
+	}
+	return to
 }
 
 // MarkOwed adds CauseOwed to the resources of an apply that have not taken their refresh.
 func (r *Report) MarkOwed(owed []OwedRefresh) {
-	to := map[string]bool{}
-	for _, o := range owed {
-		to[o.ID] = true
-	}
+	to := mapOwedCauses(owed)
 	for i := 0; r.Mode == modeApply && len(to) > 0 && i < len(r.Resources); i++ {
-		if o := &r.Resources[i]; to[o.ID] && (o.Status == Skipped || o.Status == NotReached || o.Status == Failed) {
-			o.Causes = append(o.Causes, Cause{Kind: CauseOwed})
+		if o := &r.Resources[i]; to[o.ID].Kind != "" && (o.Status == Skipped || o.Status == NotReached || o.Status == Failed) {
+			o.Causes = append(o.Causes, to[o.ID])
 		}
 	}
 }
@@ -142,6 +156,9 @@ func (s Summary) MarshalJSON() ([]byte, error) {
 	if s.OwedTo > 0 && s.OwedTo != s.Owed {
 		put("owed_resources", s.OwedTo)
 	}
+	if s.Cleanups > 0 {
+		put("owed_cleanups", s.Cleanups)
+	}
 	b.WriteByte('}')
 	return b.Bytes(), nil
 }
@@ -170,6 +187,8 @@ func (s *Summary) Set(key string, n int) bool {
 		s.Owed = n
 	case "owed_resources":
 		s.OwedTo = n
+	case "owed_cleanups":
+		s.Cleanups = n
 	default:
 		i := slices.Index(statusNames[:], key)
 		if i < 0 {

@@ -12,6 +12,7 @@ type Result struct {
 	Reason      string   // never holds a duration or a time of this run
 	RefreshedBy []string // ids of the publishers that refreshed it
 	RootCause   string   // id of the failure that a skip goes back to
+	PassesOn    string   // of a closer that ran despite a failure: that failure's id, which blocks its dependents
 	Guards      []GuardResult
 	ProcessEnd
 	Attempts int
@@ -75,6 +76,9 @@ func (r *Result) Warn(message string) { r.Warnings = append(r.Warnings, message)
 
 // Blocks reports whether the resources that depend on this one are skipped.
 func (r *Result) Blocks() bool {
+	if r.PassesOn != "" {
+		return true
+	}
 	switch r.Status {
 	case Failed:
 		return !r.Ignored

@@ -107,7 +107,16 @@ func (d SavedDecision) ShowedDiff(diffSum string, sum KeyedSum) bool {
 
 // AllowsInputs reports whether the resource may act with the input files of this sum. A
 // plan has no sum for a resource whose upstream may still write these files.
-func (d SavedDecision) AllowsInputs(sum string) bool { return d.Inputs == "" || d.Inputs == sum }
+// An opener has several sums, separated by spaces: one for each command inside its CommandPair.
+func (d SavedDecision) AllowsInputs(sum string) bool {
+	present := slices.Sorted(strings.FieldsSeq(sum))
+	for planned := range strings.FieldsSeq(d.Inputs) {
+		if _, found := slices.BinarySearch(present, planned); !found {
+			return false
+		}
+	}
+	return true
+}
 
 // DescribeChanges returns which of the inputs of the plan have changed since, as
 // one text, "" when none has.

@@ -17,6 +17,9 @@ func (s Selection) SelectsAll() bool { return len(s.Only)+len(s.Tags)+len(s.Skip
 // upstream of Only and Tags is selected too, and an edge to a resource that
 // SkipTags removed counts as met. Subscribers stay those of the whole manifest, so
 // that unselected resources stay owed their refreshes. Unknown names select nothing.
+//
+// An opener selects its closer, despite SkipTags. A closer selects its dependencies only if a selected resource depends on
+// it. A command with `on_request` needs its name in Only, or such a command that requires it.
 func (s Selection) Select(m *Manifest) *Manifest {
 	if s.SelectsAll() {
 		return m
@@ -25,12 +28,23 @@ func (s Selection) Select(m *Manifest) *Manifest {
 	if len(s.Tags) > 0 {
 		markHandlers(m, selected)
 	}
+	requested := s.markRequested(m)
 	for i := range m.Resources {
-		if haveCommon(m.Resources[i].Tags, s.SkipTags) {
+		r := &m.Resources[i]
+		selected[i] = selected[i] || r.IsCloser() && s.matches(r)
+		if haveCommon(r.Tags, s.SkipTags) || r.OnRequest && !requested[i] {
 			selected[i] = false
 		}
 	}
-	return m.keepSelected(selected)
+	markClosers(m, selected)
+	small := m.keepSelected(selected)
+	small.enableRequests()
+	return small
+}
+
+// matches reports whether Only or Tags selects r directly.
+func (s Selection) matches(r *Resource) bool {
+	return s.names(r) || !r.OnRequest && (len(s.Only)+len(s.Tags) == 0 || s.hasTagOf(r) || haveCommon(r.Instances, s.Only))
 }
 
 // markSelected marks the resources that Only and Tags select, and everything
@@ -40,8 +54,7 @@ func (s Selection) markSelected(m *Manifest) []bool {
 	var todo []int
 	for i := range m.Resources {
 		r := &m.Resources[i]
-		if len(s.Only)+len(s.Tags) == 0 || slices.Contains(s.Only, r.ID()) ||
-			r.Alias != "" && slices.Contains(s.Only, r.AliasID()) || s.hasTagOf(r) || haveCommon(r.Instances, s.Only) {
+		if s.matches(r) && !r.IsCloser() {
 			selected[i] = true
 			todo = append(todo, i)
 		}

@@ -36,7 +36,7 @@ func (c *listCommand) run(a *app) []exit.Ending {
 		r := &l.Manifest.Resources[i]
 		// a copy of no tags is [] in JSON, and not null
 		rows[i] = publish.Listed{ID: r.ID(), Alias: r.Alias, Description: l.Redactor.Redact(r.Description), Tags: append([]string{}, r.Tags...), File: r.File, Line: r.Line}
-		rows[i].Instances = r.Instances
+		rows[i].Instances, rows[i].OnRequest = r.Instances, r.OnRequest
 	}
 	if c.Output == "json" {
 		a.print(render.Document(map[string][]publish.Listed{"resources": rows}))

@@ -37,7 +37,7 @@ func (a *app) openState(q stateQuery, values valueFlags) *manifestState {
 	switch {
 	case q.name == "":
 		options := project.LoadOptions{Mode: q.mode, Needs: q.needs, IsLocal: q.isLocal}
-		if q.mode == mode.Owed || q.mode == mode.Forget { // state.MoveUnfinished needs the state's key
+		if q.mode == mode.Owed || q.mode == mode.Forget { // state.FollowRenames needs the state's key
 			options.World.StateDir, _ = journal.Dir(q.dir, os.Getenv, os.Geteuid()) // OpenState reports the error
 		}
 		o.Loaded = a.loadAlone(q.path, options, values)

@@ -225,6 +225,9 @@ func (d *decoder) add(v *schema.Vocabulary, body *model.Body, id, off string, sp
 		Footprint: body.Footprint, Verbs: v.Verbs, OffBy: d.env.OffCause(off), Own: isOwning(v, body),
 		Stays: body.Stays || body.Has("undo") && v.ByName["undo"] == schema.UndoProperty && !body.Bool("undo"),
 	})
+	if v.Name == "exec" {
+		d.addScheduling(body, n)
+	}
 	d.addSecrets(v, body)
 	_, waits := spec.(*model.Waiting)
 	if !waits {
@@ -265,7 +268,7 @@ func (d *decoder) addReferences(body *model.Body, n int, by model.EdgeKind, prop
 		}
 		links := entry.References{
 			From: n, File: refs[0].File, ByDefault: body.Values[property].Default, Restart: property == entry.RestartOn,
-			Items: make([]entry.Reference, end),
+			Closes: property == entry.Closes, Items: make([]entry.Reference, end),
 		}
 		for j := range end {
 			links.Items[j] = entry.Reference{Text: refs[j].Text, Line: int32(refs[j].Line), Column: int32(refs[j].Column)}

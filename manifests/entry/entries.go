@@ -16,6 +16,9 @@ const RestartOn = "restart_on"
 // Pins is the property by which a command names the resources that an undo leaves once it has run.
 const Pins = "pins"
 
+// Closes is the property by which a command names the opener of its model.CommandPair.
+const Closes = "closes"
+
 // Entries are the decoded resources of a manifest, before the references between
 // them are resolved. Lists that most resources have no part in are kept beside
 // them: a manifest may have a hundred thousand resources.
@@ -47,6 +50,12 @@ type Entries struct {
 	Checks []Check // and the alerts
 	Pins   []Pinning
 
+	Closers []Link // the references of closes, which are among those of require too
+	// NotForOpeners has, by index of a command, the first property that it must not have if it turns out to be an opener.
+	NotForOpeners map[int]PropertyAt
+	// OmitsDependents has the files in which a resource of Omitted has require or subscribe.
+	OmitsDependents map[string]bool
+
 	Inputs []model.Digest // of each resource and instance that the manifest itself declares
 	// InstanceInputs is model.ManifestDigests.Instances.
 	InstanceInputs map[string]model.Digest
@@ -55,6 +64,12 @@ type Entries struct {
 	IsLowered bool                // instances or merged declarations have changed the references
 	Wishes    []Wish
 	Subjects  map[model.Pos]Subject // the instances that references belong to, by their places
+}
+
+// PropertyAt is the name of a property, and the position of its value.
+type PropertyAt struct {
+	Name string
+	model.Pos
 }
 
 // Check is a check whose references are not resolved yet.
@@ -117,6 +132,8 @@ type References struct {
 	File      string
 	ByDefault bool // they come from defaults
 	Restart   bool // they are those of restart_on, and stand among those of subscribe
+	Closes    bool // they are those of closes, and stand among those of require
+	IsDerived bool // the manifest names a role instance, and not these resources
 	Items     []Reference
 }
 

@@ -187,6 +187,8 @@ func (e *Env) evaluateFact(fact *ownFact, found *Found) (any, bool) {
 	}
 	if fact.value == nil {
 		found.Add(Found{Missing: ownfacts.Unread(fact.id)})
+	} else if e.own.values.Readings[fact.id].FollowsOpener {
+		found.addAfter([]model.Value{{Pos: fact.frame.File.Pos(fact.key), Text: fact.id}})
 	}
 	return fact.value, fact.value != nil
 }

@@ -31,6 +31,7 @@ func Resolve(in entry.Entries, opts Options, sink *entry.Sink) Result {
 	refuseSecondOwners(in, sink)
 	refuseSecondPaths(in, sink)
 	names := indexNames(in, sink)
+	requests := checkRequests(in, names, sink)
 	patterns.AddUnnamed(&in, names.has, sink)
 	patterns.Expand(&in, names.has, sink)
 	cycles := addEdges(in, names, opts, sink)
@@ -47,13 +48,15 @@ func Resolve(in entry.Entries, opts Options, sink *entry.Sink) Result {
 	addLateNeeds(in, sink)
 	addCreates(in)
 	order, more := sortResources(in, names, sink)
+	limitRequests(in, requests, sink)
+	order = addPairs(in, names, order, sink)
 	return Result{order, append(cycles, more...)}
 }
 
 // verbs say how a resource stands to the one that a property names.
 var verbs = map[string]string{
 	"require": "requires", "subscribe": "subscribes to", "before": "goes before", "notify": "notifies",
-	entry.RestartOn: "subscribes to",
+	entry.RestartOn: "subscribes to", entry.Closes: "closes",
 }
 
 // isBackward reports whether a property belongs to the resource that goes first.
@@ -70,6 +73,9 @@ func addEdges(in entry.Entries, names *names, opts Options, sink *entry.Sink) (c
 				r.Upstream = slices.Grow(r.Upstream, len(links.Items))
 			}
 			property := property
+			if links.Closes {
+				property = entry.Closes
+			}
 			if links.Restart {
 				r := &in.Resources[links.From]
 				property, r.Restarts = entry.RestartOn, entry.Put(r.Restarts, "", true) // "" owes a refresh after a lost state

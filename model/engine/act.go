@@ -46,6 +46,7 @@ type Task struct {
 	failure    string            // the first resource of the run that has failed
 
 	failedTurn string // an earlier owner of the same object that failed or was skipped
+	idleOpener string // an opener that it depends on, and that did not run because it found no work
 }
 
 // Apply checks the resource and, where it has to act, returns the work that acts.
@@ -113,7 +114,7 @@ func check(ctx context.Context, t *Task) (model.Result, model.Decision, error) {
 	case ctx.Err() != nil:
 		endWith(&o, model.Interrupted, context.Cause(ctx))
 	case err == nil && t.Stray != nil: // also when a guard says no by now: the process may still change something
-		left := &stillRuns{*t.Stray, t.Stray.ID != t.ID && t.Stray.ID != t.Resource.AliasID()}
+		left := &stillRuns{*t.Stray, t.Stray.ID != t.ID && t.Stray.ID != t.Resource.AliasID(), t.Resource.Pair != nil}
 		if left.publisher || !t.Resource.Spec.About().Waits {
 			return o, d, left
 		}
@@ -248,9 +249,13 @@ func appendProcessEnd(causes []model.Cause, effect *model.Effect) []model.Cause 
 type stillRuns struct {
 	model.StrayProcess
 	publisher bool
+	isOfPair  bool
 }
 
 func (s *stillRuns) Error() string {
+	if s.publisher && s.isOfPair {
+		return fmt.Sprintf("pid %d of run %s still runs %s, so the cleanup has to wait", s.PID, s.Run, s.ID)
+	}
 	if s.publisher {
 		return fmt.Sprintf("pid %d of run %s still runs %s, which owes it a refresh", s.PID, s.Run, s.ID)
 	}

@@ -11,6 +11,7 @@
 // are computed after the walk, so that the report is the same with any number of jobs.
 //
 // The function foresee in preview.go decides when a plan says "may run". overtake.go has the one case in which a resource gets a second turn.
+// pairs.go, opener.go and closer.go implement `closes`.
 package engine
 
 import (
@@ -66,13 +67,18 @@ type Options struct {
 	FindStray      func(model.StrayProcess) (model.Process, bool) // the process of an earlier run, if it still runs
 	Now            func() time.Time                               // for durations only
 	Outcomes       *model.Outcomes                                // gets what the resources of a preview will leave; may be nil
+
+	// Grace is how long each closer may run once the context has ended; at least a second.
+	Grace time.Duration
+	// Skips reports whether Act will skip a resource without a Check. No opener runs for it. It may be nil.
+	Skips func(*Task) bool
 }
 
 // Run walks the plan and returns one result for each resource, in the order of
 // the manifest. Results do not depend on Jobs or on timing, except for what had
 // started before the walk was stopped by FailFast or by ctx, and for the second try, which needs one job.
 //
-// When ctx ends, no further resource starts, and Run waits for those that run: a Spec's Run
+// When ctx ends, no further resource starts except closers, and Run waits for those that run: a Spec's Run
 // has to end on ctx. Run returns an error when the journal can no longer be written, and
 // an *ErrDiffers when a decision differs from a saved plan. Both stop the walk.
 func Run(ctx context.Context, plan *model.Plan, opts Options) ([]model.Result, error) {
@@ -85,6 +91,7 @@ func Run(ctx context.Context, plan *model.Plan, opts Options) ([]model.Result, e
 		w.receive(ctx)
 	}
 	w.concludeSetbacks()
+	w.closeAfterStop(ctx)
 	w.recordFinalStates()
 	w.append(w.unsynced)
 	w.explainNotReached(ctx)
@@ -118,6 +125,7 @@ type walk struct {
 	followers []int // see listFollowers
 
 	creators map[int][]int // see findCreators
+	pairs    pairs
 }
 
 // node is the state of one resource in a walk. Indexes of resources are -1 for no
@@ -187,6 +195,7 @@ func newWalk(plan *model.Plan, opts Options) *walk {
 	}
 	w.creators = findCreators(m)
 	w.takeTurns()
+	w.findPairs()
 	w.groupPeers()
 	for i := range w.nodes {
 		if w.nodes[i].waits == 0 {
@@ -210,7 +219,7 @@ func (w *walk) start(ctx context.Context) {
 			w.passOver(n)
 			continue
 		}
-		if cause, ok := w.blocked(n); ok {
+		if cause, ok := w.blocked(n); ok && !w.mustClose(n) {
 			w.skip(n, cause)
 			continue
 		}
@@ -253,7 +262,7 @@ func (w *walk) handOver(ctx context.Context, n int, task Task) {
 // needs a sync, which the deciding goroutine shares between resources, and one that watches,
 // which needs a worker even with one job.
 func (w *walk) runTask(ctx context.Context, n int, task Task, itself bool) message {
-	result, rest := w.opts.Act(ctx, task)
+	result, rest := w.act(ctx, task)
 	msg := message{n: n, result: result, rest: rest}
 	if rest == nil || w.needsSync(msg) || w.nodes[n].watches || w.stopped.Load() || ctx.Err() != nil {
 		return msg
@@ -324,9 +333,10 @@ func (w *walk) actsItself() bool { return w.opts.Jobs == 1 && w.watching == 0 }
 // resource were not on the disk before it acts: the refreshes that its subscribers
 // would be owed, that its creates is unfinished, or that its last state is no
 // longer known, or that it has rebooted the machine. A refresh that is owed to the resource itself is on the disk
-// already, and stays owed until its success is there too.
+// already, and stays owed until its success is there too. An opener always needs a sync, for its owed closer.
 func (w *walk) needsSync(msg message) bool {
-	return w.nodes[msg.n].journaled && (w.m.Resources[msg.n].Publishes() || msg.result.Change.Shared != nil || msg.result.Missing || w.nodes[msg.n].reboots) || w.nodes[msg.n].hasState
+	return w.nodes[msg.n].journaled && (w.m.Resources[msg.n].Publishes() || msg.result.Change.Shared != nil || msg.result.Missing || w.nodes[msg.n].reboots) || w.nodes[msg.n].hasState ||
+		w.m.Resources[msg.n].IsOpener()
 }
 
 // handle handles one message. It adds the message to due when its resource has to
@@ -356,6 +366,9 @@ func (w *walk) handle(ctx context.Context, msg message, due []message) []message
 		return due
 	}
 	r := &w.m.Resources[msg.n]
+	if r.IsOpener() {
+		w.records = append(w.records, model.Record{Kind: model.RecordOwed, Run: w.plan.Run, ID: r.Pair.Closer, By: r.ID(), IsCleanup: true})
+	}
 	if w.nodes[msg.n].hasState { // its last state is unknown until it has ended
 		w.records = append(w.records, lastStateRecord(r, "", ""))
 	}
@@ -432,6 +445,9 @@ func (w *walk) finish(ctx context.Context, msg message, itself bool) message {
 
 // end records how a try of a resource has ended, and concludes the resource unless it gets a second try.
 func (w *walk) end(n int, o model.Result) {
+	if w.defersCloser(n, &o) {
+		return
+	}
 	r := &w.m.Resources[n]
 	o.LastRun = w.plan.Memory.LastRunOf(r)
 	if w.nodes[n].journaled {
@@ -454,6 +470,7 @@ func (w *walk) conclude(n int, o model.Result) {
 		expect(w.outcomes, r, &o)
 		w.removals = w.removals || r.Removal
 	}
+	w.passFailureOn(n, &o)
 	w.results[n] = o
 	w.dismiss(n)
 	w.past.add(r, &o, w.nodes[n].independent)

@@ -67,7 +67,7 @@ func (w *walk) isWorthAnotherTry(o *model.Result) bool {
 // listOvertaken returns the packages declared above resource n that were still waiting for a repository when n started. It
 // omits packages that depend on n.
 func (w *walk) listOvertaken(n int) (overtaken []int) {
-	if w.m.Resources[n].Removal {
+	if r := &w.m.Resources[n]; r.Removal || r.Pair != nil { // an opener must not run twice without its closer
 		return nil
 	}
 	for _, p := range w.listFollowers() {

@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/settle-cm/settle/model"
@@ -26,7 +27,7 @@ func (w *walk) takeOverPasses() {
 		}
 		w.results[n] = o
 		w.countActed(n, &o)
-		if root, ok := index[o.RootCause]; ok {
+		if root, ok := index[cmp.Or(o.RootCause, o.PassesOn)]; ok {
 			node.root = root
 		}
 		node.isOver = !slices.ContainsFunc(r.Upstream, func(e model.Edge) bool { return !w.nodes[e.On].isOver })

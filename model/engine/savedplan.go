@@ -34,7 +34,7 @@ var words = map[model.Status]string{
 // Hold returns an Act that applies each resource as long as its decision matches the saved plan.
 // A resource that may run may also be stable, and so may one whose work an earlier resource has
 // done. A plan cannot foresee failures, so they are reported as without one. After a failure, a
-// resource that differs from the plan fails too, and the others go on.
+// resource that differs from the plan fails too, and the others go on. A closer is never refused.
 func Hold(planned map[string]model.SavedDecision, sum model.KeyedSum) Act {
 	approve := newApproval(planned, sum)
 	return func(ctx context.Context, t Task) (model.Result, Rest) {
@@ -43,6 +43,8 @@ func Hold(planned map[string]model.SavedDecision, sum model.KeyedSum) Act {
 		o, rest := Apply(ctx, t)
 		var difference string
 		switch {
+		case t.Resource.IsCloser():
+			return o, rest
 		case o.Status == model.Interrupted, o.Status == model.Failed:
 			return o, nil
 		case rest == nil && allowsNoChange(was.Status, &t, &o):

@@ -54,6 +54,9 @@ func (w *walk) task(n int) Task {
 		t.earlier = w.past.unseen
 	}
 	t.Stray = w.findStray(r, t.Ask.Owed)
+	if w.pairs.all != nil {
+		return w.adaptToPairs(t)
+	}
 	return t
 }
 
@@ -218,22 +221,25 @@ func setFirst(first *int, on, further int, holds bool) {
 // takeTurns adds the ordering-only constraints to the graph. Being ordered after a removal does not make the plan of a
 // declared resource uncertain.
 func (w *walk) takeTurns() {
-	wait := func(n, before int, inherits bool) {
-		w.nodes[n].waits++
-		w.nodes[before].downstream = append(w.nodes[before].downstream, n)
-		if inherits {
-			w.nodes[n].turns = append(w.nodes[n].turns, before)
-		}
-	}
 	for n, before := range turnsOfOwners(w.m, w.nodes) {
-		wait(n, before, true)
+		w.addTurn(n, before, true)
 	}
 	for _, n := range w.m.Order {
 		for _, command := range w.creators[n] { // with several jobs, the empty file could otherwise come first
-			wait(n, command, false)
+			w.addTurn(n, command, false)
 		}
 	}
 	for n, before := range turnsOfRemovals(w.m) {
-		wait(n, before, w.m.Resources[n].Removal)
+		w.addTurn(n, before, w.m.Resources[n].Removal)
+	}
+}
+
+// addTurn makes resource n wait for another, which must precede it in Manifest.Order. With inherits, a planned change of
+// that resource makes the plan of n uncertain.
+func (w *walk) addTurn(n, before int, inherits bool) {
+	w.nodes[n].waits++
+	w.nodes[before].downstream = append(w.nodes[before].downstream, n)
+	if inherits {
+		w.nodes[n].turns = append(w.nodes[n].turns, before)
 	}
 }

@@ -279,6 +279,7 @@ func TestServicesThatFailAndOtherManagers(t *testing.T) {
 		{"a socket does not start a service by the alias that disable has removed", (*host).testAliasBehindSocket},
 		{"a oneshot stands for its parts", (*host).testParts},
 		{"a departing daemon, and a refresh that a guard holds", (*host).testDeparture},
+		{"a pair opens only for a service with work", (*host).testInsidePair},
 		{"nginx", (*host).testNginx},
 		{"a reboot waits for a failed refresh", (*host).testRebootAfterFailedRefresh},
 		{"systemd does not run", (*host).testOffline},

@@ -55,6 +55,7 @@ type Status struct {
 	Running        *model.RunRecord `json:"running,omitempty"`
 	Pause          *journal.Pause   `json:"pause,omitempty"`
 	Owed           []string         `json:"owed,omitempty"`     // ids of the resources with a pending refresh
+	Cleanups       []string         `json:"cleanups,omitempty"` // the part of Owed that closes an open pair
 	Repaired       []string         `json:"repaired,omitempty"` // ids of resources whose drift was corrected in the last 24 hours
 	IsOutdated     bool             `json:"outdated,omitempty"` // see OutdatedState
 	IsOutOfService bool             `json:"out_of_service,omitempty"`

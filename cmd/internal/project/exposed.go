@@ -30,7 +30,7 @@ func warnOfExposed(m *model.Manifest, read []string, redact func(string) string)
 	seen := map[string]bool{}
 	for i := 0; m != nil && i < len(m.Resources); i++ {
 		r := &m.Resources[i]
-		if r.Off != "" {
+		if r.IsDisabled() {
 			continue
 		}
 		for _, input := range r.Spec.About().Inputs {

@@ -8,7 +8,7 @@ import (
 )
 
 // idFields are the fields with ids of resources. Ids are not redacted, because references depend on them.
-var idFields = []string{"ID", "Alias", "Edges", "Failed", "Owed", "Repaired"}
+var idFields = []string{"ID", "Alias", "Edges", "Failed", "Owed", "Cleanups", "Repaired"}
 
 // RedactData redacts, in place, the reports and all other exported strings that can be reached from pointer. A command
 // calls it before it formats its result for people, so that a new field or page needs no code for secrets. Redacting

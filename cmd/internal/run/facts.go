@@ -30,13 +30,13 @@ func (j *Request) readFactsEarly(ctx context.Context, l *project.Loaded) {
 	}
 	for goesOn := ok; goesOn && l.Refused == nil; {
 		l.Facts.MoveRefreshes(l.Whole, memory.Owed, &memory, "")
-		state.MoveUnfinished(l.Whole, &memory)
+		state.FollowRenames(l.Whole, &memory)
 		lost.update(l.Whole, &memory)
 		memory.Owe(oweByHand(l.Whole, j.Refresh, l.Report.Run))
 		readable, required := l.Facts.ListReadable(j.saved)
 		var planned []model.Result
 		if len(required) > 0 {
-			plan := &model.Plan{Manifest: model.Selection{Only: required}.Select(l.Whole), Memory: memory}
+			plan := &model.Plan{Manifest: selectWithPairs(l.Whole, required), Memory: memory}
 			planned = walk.Predict(ctx, plan, engine.Options{Act: preview, Jobs: l.Whole.Parallel, SkipGuards: j.SkipGuards})
 		}
 		goesOn = l.Facts.ReadReady(ctx, readable, planned)
@@ -89,7 +89,7 @@ func (r *run) readFacts(ctx context.Context, ready []string) {
 func (m *runState) updateForNames(l *project.Loaded, hasWalked bool) []model.Record {
 	if m.locked == nil {
 		l.Facts.MoveRefreshes(l.Whole, m.Owed, &m.Memory, l.Report.Run)
-		state.MoveUnfinished(l.Whole, &m.Memory)
+		state.FollowRenames(l.Whole, &m.Memory)
 		return nil
 	}
 	owed := m.Owed
@@ -98,6 +98,6 @@ func (m *runState) updateForNames(l *project.Loaded, hasWalked bool) []model.Rec
 		owed, m.Creations = now.Owed, now.Creations
 	}
 	refreshes := l.Facts.MoveRefreshes(l.Whole, owed, &m.Memory, l.Report.Run)
-	unfinished := state.MoveUnfinished(l.Whole, &m.Memory)
-	return slices.Concat(refreshes, unfinished, l.Facts.DropLastStates(l.Whole, &m.Memory))
+	renames := state.FollowRenames(l.Whole, &m.Memory)
+	return slices.Concat(refreshes, renames, l.Facts.DropLastStates(l.Whole, &m.Memory))
 }

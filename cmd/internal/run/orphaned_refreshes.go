@@ -25,10 +25,14 @@ func (r *run) warnOfOrphanedRefreshes() {
 		publishers[owed.ID] = append(publishers[owed.ID], owed.By)
 	}
 	for _, owed := range oldest {
+		message := "the manifest no longer has this resource, but a refresh is owed to it"
+		if owed.IsCleanup {
+			message = "the manifest no longer has this command, but its cleanup is outstanding"
+		}
 		l.Report.Warnings = append(l.Report.Warnings, model.Problem{
 			Pos: model.Pos{File: l.Report.Manifest}, ID: owed.ID, OnceKey: owed.Since,
 			Advice: model.Advice{
-				Message:    "the manifest no longer has this resource, but a refresh is owed to it",
+				Message:    message,
 				Suggestion: suggestDelivery(l.Whole, owed.ID, publishers[owed.ID]),
 			},
 		})

@@ -179,7 +179,7 @@ func (r *run) admit(ctx context.Context) *exit.Refusal {
 	if err := r.saveClaims(); err != nil {
 		return state.Refuse(err)
 	}
-	return state.Refuse(r.state.oweRefreshes(r.l, r.Refresh))
+	return state.Refuse(r.state.oweRefreshes(r.l, append(listNamedClosers(r.l.Manifest, r.Selection), r.Refresh...)))
 }
 
 // walk runs one pass over the schedule and stores the results in r.
@@ -201,7 +201,7 @@ func (r *run) newEngineOptions(s *schedule.Schedule) engine.Options {
 	return engine.Options{
 		Act: r.chooseAct(s), Jobs: parallelism(r.Request, s.Manifest), FailFast: s.Input.FailFast && r.Mode == mode.Apply,
 		SkipGuards: r.SkipGuards, Probe: r.AskHelpers, Journal: r.state, RemembersState: r.state.locked != nil,
-		Boot: proc.BootID(), FindStray: proc.FindStray, Watch: r.state.recordProgress(shown, watch), Now: time.Now,
+		Grace: r.Grace, Boot: proc.BootID(), FindStray: proc.FindStray, Watch: r.state.recordProgress(shown, watch), Now: time.Now,
 	}
 }
 
@@ -224,7 +224,7 @@ func (r *run) backupDir() string { return journal.BackupDir(r.l.Report.State.Dir
 
 // needsAnotherPass reports whether another pass is needed. If so, it saves the results of this pass in r.done.
 func (r *run) needsAnotherPass(ctx context.Context, s *schedule.Schedule) bool {
-	if s.IsLast || r.err != nil || ctx.Err() != nil {
+	if s.IsLast || r.err != nil || ctx.Err() != nil && !leavesPairOpen(s.Manifest, r.results) {
 		return false
 	}
 	r.done = make(map[string]model.Result, len(r.results))
@@ -267,6 +267,7 @@ func (r *run) report(ctx context.Context) {
 	report.Summary = model.Summarize(r.Mode == mode.Plan, report.Resources, 0)
 	report.Summary.SetOwed(r.state.owed())
 	report.MarkOwed(r.state.owed())
+	r.noteCleanups()
 	if model.ReportsWithheldRefreshes.In(r.l.Whole.Edition) {
 		report.Withheld = report.ListWithheld()
 	}

@@ -33,10 +33,15 @@ func Flatten(in *entry.Entries) []model.Body {
 		for _, property := range append(entry.LinkProperties[:], entry.RestartOn) {
 			delete(body.Values, property)
 		}
+		if r.Pair != nil { // the `undo: false` of an instance is not valid on these commands
+			delete(body.Values, "undo")
+		}
 		for _, e := range r.Upstream {
 			property := "require"
 			switch id := in.IDs[e.On]; {
 			case e.By > model.ByNotify && !wished[entry.Wish{From: n, Edge: e}]:
+				continue
+			case r.IsCloser() && id == r.Pair.Opener:
 				continue
 			case e.Refresh && r.Restarts[id]:
 				property = entry.RestartOn

@@ -189,7 +189,7 @@ func (k *linker) linkUnknown(u *use, by model.EdgeKind, ref model.Value) {
 
 func (k *linker) addLink(r *resource, by model.EdgeKind, text string, at model.Pos) {
 	item := entry.Reference{Text: text, Line: int32(at.Line), Column: int32(at.Column)}
-	k.made[by] = append(k.made[by], entry.References{From: r.index, File: at.File, Items: []entry.Reference{item}})
+	k.made[by] = append(k.made[by], entry.References{From: r.index, File: at.File, IsDerived: true, Items: []entry.Reference{item}})
 }
 
 // isRefreshed reports whether refreshing an instance refreshes its resource r, such as a service.
@@ -243,6 +243,7 @@ func (k *linker) addEdge(c connection, w, f *resource, kind model.EdgeKind) {
 		k.wish(w, f, kind)
 	default:
 		k.addLink(w, kind, k.out.IDs[f.index], c.at)
+		k.made[kind][len(k.made[kind])-1].IsDerived = c.first.instance != nil
 	}
 }
 

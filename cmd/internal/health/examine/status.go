@@ -188,6 +188,9 @@ func addHolds(h *health.Status, holds undo.Holds) {
 func addPendingWork(h *health.Status, memory model.Memory) {
 	for _, owed := range memory.Owed {
 		h.Owed = append(h.Owed, owed.ID)
+		if owed.IsCleanup && !slices.Contains(h.Cleanups, owed.ID) {
+			h.Cleanups = append(h.Cleanups, owed.ID)
+		}
 	}
 	slices.Sort(h.Owed)
 	h.Owed = slices.Compact(h.Owed)

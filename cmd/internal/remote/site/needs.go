@@ -164,7 +164,7 @@ func (i *inspector) findInputs(inputs []model.ReadPath) {
 		return
 	}
 	for n := range i.Manifest.Resources {
-		if r := &i.Manifest.Resources[n]; r.Off == "" && i.FindDelegated(r.ID()) == nil {
+		if r := &i.Manifest.Resources[n]; !r.IsDisabled() && i.FindDelegated(r.ID()) == nil {
 			i.addInputsOf(r.Spec, r.ID(), r.Pos)
 		}
 	}

@@ -25,7 +25,9 @@ func Edges(m *model.Manifest, cycles [][]int) []render.Edge {
 		}
 		for _, e := range r.Upstream {
 			kind := "require"
-			if e.Refresh {
+			if r.IsCloser() && m.Resources[e.On].Pair == r.Pair {
+				kind = "closes"
+			} else if e.Refresh {
 				kind = "subscribe"
 			} else if e.By == model.ByParent {
 				kind = e.By.String()

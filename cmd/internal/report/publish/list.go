@@ -14,6 +14,7 @@ type Listed struct {
 	Description string   `json:"description"`
 	Tags        []string `json:"tags"`
 	Instances   []string `json:"instances,omitempty"`
+	OnRequest   bool     `json:"on_request,omitempty"`
 	File        string   `json:"file"`
 	Line        int      `json:"line"`
 }
@@ -28,6 +29,9 @@ func ListText(rows []Listed) []byte {
 		about := strings.TrimSpace(r.Description + " " + render.DescribeInstances(r.ID, r.Instances))
 		if r.Alias != "" {
 			about = strings.TrimSpace("(" + r.Alias + ") " + about)
+		}
+		if r.OnRequest {
+			about = strings.TrimSpace(about + " (on request)")
 		}
 		if len(r.Tags) > 0 {
 			about = strings.TrimSpace(about + " [" + strings.Join(r.Tags, ", ") + "]")

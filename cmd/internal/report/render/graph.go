@@ -21,7 +21,7 @@ type Node struct {
 type Edge struct {
 	From string `json:"from"`
 	To   string `json:"to"`
-	Kind string `json:"kind"`           // require; subscribe: a change of From refreshes To; parent: the path of To is below that of From
+	Kind string `json:"kind"`           // require; subscribe: a change of From refreshes To; parent: the path of To is below that of From; closes: To cleans up after From
 	Loop bool   `json:"loop,omitempty"` // part of a dependency cycle, which makes the manifest invalid
 }
 

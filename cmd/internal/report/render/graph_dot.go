@@ -23,6 +23,8 @@ func renderDot(g Graph) []byte {
 		switch e.Kind {
 		case "require":
 			attributes = append(attributes, "style=dashed")
+		case "closes":
+			attributes = append(attributes, `style=bold, label="closed by"`)
 		case "parent":
 			attributes = append(attributes, "style=dotted")
 		}

@@ -26,7 +26,9 @@ func renderMermaid(g Graph) []byte {
 	}
 	for i, e := range g.Edges {
 		arrow := "-->"
-		if e.Kind != "subscribe" {
+		if e.Kind == "closes" {
+			arrow = "==>|closed by|"
+		} else if e.Kind != "subscribe" {
 			arrow = "-.->"
 		}
 		fmt.Fprintf(&b, "  n%d %s n%d\n", number[e.From], arrow, number[e.To])

@@ -1,6 +1,8 @@
 package render
 
 import (
+	"slices"
+
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/shelltext"
 )
@@ -11,7 +13,8 @@ type OwedRefresh struct {
 	By       string `json:"by"` // "" when the state was missing
 	SinceRun string `json:"since_run"`
 	Orphan   bool   `json:"orphan"`
-	Now      string `json:"-"` // id of the resource that has this name as its alias
+	Cleanup  bool   `json:"cleanup,omitempty"` // ID closes By
+	Now      string `json:"-"`                 // id of the resource that has this name as its alias
 }
 
 // Unfinished is a resource whose creates a failed run left incomplete, as
@@ -29,14 +32,17 @@ func Owed(owed []OwedRefresh, unfinished []Unfinished, columns int) []byte {
 	}
 	to := map[string][]model.OwedRefresh{} // one resource may be owed refreshes by many
 	for _, d := range owed {
-		to[d.ID] = append(to[d.ID], model.OwedRefresh{By: d.By, Since: d.SinceRun})
+		to[d.ID] = append(to[d.ID], model.OwedRefresh{By: d.By, Since: d.SinceRun, IsCleanup: d.Cleanup})
 	}
 	var rows [][]string
 	for _, d := range owed {
 		if to[d.ID] == nil {
 			continue
 		}
-		note := model.DescribeOwed(to[d.ID])
+		what, note := "refresh owed", model.DescribeOwed(to[d.ID])
+		if at := slices.IndexFunc(to[d.ID], func(o model.OwedRefresh) bool { return o.IsCleanup }); at >= 0 {
+			what, note = "cleanup outstanding", to[d.ID][at].DescribeCleanup()
+		}
 		to[d.ID] = nil
 		switch {
 		case d.Now != "":
@@ -44,7 +50,7 @@ func Owed(owed []OwedRefresh, unfinished []Unfinished, columns int) []byte {
 		case d.Orphan:
 			note += "; it is gone from the manifest: give a renamed resource this name as alias, or run settle forget " + shelltext.Quote(d.ID)
 		}
-		rows = append(rows, []string{d.ID, "refresh owed", note})
+		rows = append(rows, []string{d.ID, what, note})
 	}
 	for _, u := range unfinished {
 		next := ": it runs again, even if its creates paths exist"
@@ -71,7 +77,7 @@ func ListOwed(m *model.Memory, manifest *model.Manifest, whole bool) ([]OwedRefr
 	debts := []OwedRefresh{}
 	for _, d := range m.Owed {
 		id, there := names[d.ID]
-		debt := OwedRefresh{ID: d.ID, By: d.By, SinceRun: d.Since, Orphan: whole && !there}
+		debt := OwedRefresh{ID: d.ID, By: d.By, SinceRun: d.Since, Orphan: whole && !there, Cleanup: d.IsCleanup}
 		if there && id != d.ID {
 			debt.Now = id
 		}

@@ -49,7 +49,9 @@ func reasonText(o *model.ResourceReport) string {
 		phrases[at] = strings.TrimPrefix(phrases[at], wordRemoves)
 		phrases = slices.DeleteFunc(phrases, func(p string) bool { return p == "a directory is there" || p == "a directory was there" })
 	}
-	if o.Status != model.Stable && o.Has(model.CauseOwed) {
+	if slices.Contains(o.Causes, model.Cause{Kind: model.CauseOwed, Property: "closes"}) {
+		phrases = append(phrases, "cleanup outstanding")
+	} else if o.Status != model.Stable && o.Has(model.CauseOwed) {
 		phrases = append(phrases, "refresh owed")
 	}
 	phrases = append(phrases, DescribeInstances(o.ID, o.Instances))

@@ -15,7 +15,8 @@ import (
 // remarks produce the notes at the end of a host's status line, in order. Each returns "" if it does not apply.
 var remarks = []func(*health.Status) string{
 	remarkOnName, remarkOnTwin, remarkOnFailure, remarkOnHold, remarkOnFaults, remarkOnUnits, remarkOnRejected, remarkOnPartial, remarkOnRunning, remarkOnPause,
-	remarkOnService, remarkOnFacts, remarkOnKept, remarkOnOutdated, remarkOnOwed, remarkOnReboot, remarkOnTimer, remarkOnRepairs,
+	remarkOnService, remarkOnFacts, remarkOnKept, remarkOnOutdated, remarkOnCleanups, remarkOnOwed,
+	remarkOnReboot, remarkOnTimer, remarkOnRepairs,
 }
 
 func remarkOnName(h *health.Status) string {
@@ -122,7 +123,12 @@ func remarkOnPause(h *health.Status) string {
 func remarkOnService(h *health.Status) string { return textIf(h.IsOutOfService, "out of service") }
 
 func remarkOnOwed(h *health.Status) string {
-	return textIf(len(h.Owed) > 0, "a refresh is owed to "+health.AbbreviateIDs(h.Owed))
+	ids := slices.DeleteFunc(slices.Clone(h.Owed), func(id string) bool { return slices.Contains(h.Cleanups, id) })
+	return textIf(len(ids) > 0, "a refresh is owed to "+health.AbbreviateIDs(ids))
+}
+
+func remarkOnCleanups(h *health.Status) string {
+	return textIf(len(h.Cleanups) > 0, "a cleanup is outstanding: "+health.AbbreviateIDs(h.Cleanups))
 }
 
 func remarkOnOutdated(h *health.Status) string { return textIf(h.IsOutdated, health.OutdatedState) }

@@ -122,13 +122,14 @@ func countOwed(r *model.Report) int {
 }
 
 func owedText(r *model.Report) string {
-	switch n := countOwed(r); n {
+	cleanups := textIf(r.Summary.Cleanups > 0, ", "+model.CountNoun(r.Summary.Cleanups, "cleanup")+" outstanding")
+	switch n := countOwed(r) - r.Summary.Cleanups; n {
 	case 0:
-		return ""
+		return cleanups
 	case 1:
-		return ", 1 refresh owed"
+		return cleanups + ", 1 refresh owed"
 	default:
-		return fmt.Sprintf(", %d refreshes owed", n)
+		return fmt.Sprintf("%s, %d refreshes owed", cleanups, n)
 	}
 }
 

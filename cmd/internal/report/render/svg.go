@@ -39,6 +39,7 @@ var edgeStyles = []edgeStyle{
 	{"subscribe", "a change refreshes it"},
 	{"require", "runs before it"},
 	{"parent", "is its parent directory"},
+	{"closes", "is closed by it"},
 	{"loop", "part of a dependency cycle"},
 }
 

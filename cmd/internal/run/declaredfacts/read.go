@@ -131,6 +131,7 @@ func (f *Facts) note(fact model.Fact, reading model.Reading) {
 	if f.RequiredBy == nil {
 		f.RequiredBy = map[string]string{}
 	}
+	reading.FollowsOpener = fact.FollowsOpener
 	f.Readings[fact.ID], f.read = reading, append(f.read, fact)
 	for _, id := range fact.After {
 		f.RequiredBy[id] = fact.Name

@@ -70,8 +70,8 @@ func forwardRefresh(m *model.Manifest, byID map[string]*model.Resource, o model.
 		if r.Off != "" {
 			continue
 		}
-		if o.By == model.ByHand || publisher == nil && r.Subscribes() || publisher != nil && slices.Contains(publisher.Subscribers, r.ID()) {
-			records = append(records, model.Record{Kind: model.RecordOwed, Run: o.Since, ID: r.ID(), By: o.By})
+		if o.By == model.ByHand || publisher == nil && r.Subscribes() || o.IsCleanup && r.IsCloser() || publisher != nil && slices.Contains(publisher.Subscribers, r.ID()) {
+			records = append(records, model.Record{Kind: model.RecordOwed, Run: o.Since, ID: r.ID(), By: o.By, IsCleanup: o.IsCleanup})
 		}
 	}
 	return records

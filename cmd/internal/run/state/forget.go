@@ -62,13 +62,16 @@ func ListForgotten(m model.Memory, records []model.Record) (kinds []string) {
 			kinds = append(kinds, model.CountNoun(n, noun))
 		}
 	}
-	refreshes := 0
+	refreshes, cleanups := 0, 0
 	for _, owed := range m.Owed {
-		if meant(owed.ID) {
+		if meant(owed.ID) && owed.IsCleanup {
+			cleanups++
+		} else if meant(owed.ID) {
 			refreshes++
 		}
 	}
 	add(refreshes, "owed refresh")
+	add(cleanups, "outstanding cleanup")
 	add(countIDs(m.Unfinished, meant), "unfinished resource")
 	add(countIDs(m.LastStates, meant), "file record")
 	add(countIDs(m.Strays, func(id string) bool { return meant(id) && hasLiveChild(m.Strays[id]) }), "process record")

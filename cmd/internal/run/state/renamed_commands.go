@@ -1,17 +1,55 @@
 package state
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 
 	"github.com/settle-cm/settle/model"
 )
 
-// MoveUnfinished handles failed commands that are no longer declared. A command is often its own name, so correcting it
-// renames the resource. If a declared command has a path under `creates` that the failed command left, it takes over the
-// failed command's state, and so runs although the path exists. MoveUnfinished updates memory, and returns the records for
-// the journal.
-func MoveUnfinished(whole *model.Manifest, memory *model.Memory) (records []model.Record) {
+// FollowRenames moves the open work of commands that are no longer declared to their successors. A command is often its own
+// name, so correcting it renames the resource. FollowRenames updates memory, and returns the records for the journal.
+func FollowRenames(whole *model.Manifest, memory *model.Memory) []model.Record {
+	return append(moveCleanups(whole, memory), moveUnfinished(whole, memory)...)
+}
+
+// moveCleanups moves an owed cleanup from an undeclared closer to the command that closes the same opener now.
+func moveCleanups(whole *model.Manifest, memory *model.Memory) (records []model.Record) {
+	if !slices.ContainsFunc(memory.Owed, func(o model.OwedRefresh) bool { return o.IsCleanup }) {
+		return nil
+	}
+	declared, closers := whole.ListIDs(), mapClosers(whole)
+	isMoved := map[string]bool{}
+	for _, o := range memory.Owed {
+		if closer := closers[o.By]; o.IsCleanup && !declared[o.ID] && closer != "" {
+			isMoved[o.ID] = true
+			records = append(records,
+				model.Record{Kind: model.RecordOwed, ID: closer, By: o.By, Run: o.Since, IsCleanup: true},
+				model.Record{Kind: model.RecordForget, ID: o.ID})
+		}
+	}
+	memory.Owed = slices.DeleteFunc(slices.Clone(memory.Owed), func(o model.OwedRefresh) bool { return isMoved[o.ID] })
+	memory.Owe(records)
+	return records
+}
+
+// mapClosers returns the ids of the closers, by the id and the alias of their openers. It omits pairs with an unread fact,
+// which may be part of the closer's name.
+func mapClosers(whole *model.Manifest) map[string]string {
+	closers := map[string]string{}
+	for n := range whole.Resources {
+		r := &whole.Resources[n]
+		if _, lacksFact := r.Spec.(*model.Waiting); r.IsOpener() && !lacksFact {
+			closers[r.ID()], closers[cmp.Or(r.AliasID(), r.ID())] = r.Pair.Closer, r.Pair.Closer
+		}
+	}
+	return closers
+}
+
+// moveUnfinished handles failed commands. If a declared command has a path under `creates` that the failed command left, it
+// takes over the failed command's state, and so runs although the path exists.
+func moveUnfinished(whole *model.Manifest, memory *model.Memory) (records []model.Record) {
 	if len(memory.LeftPaths) == 0 {
 		return nil
 	}

@@ -7,13 +7,14 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// listDownstream returns the ids of the resources that match isChosen, and of all their direct and indirect dependents.
+// listDownstream returns the ids of the resources that match isChosen, and of all their direct and indirect dependents
+// except commands with `on_request`.
 func listDownstream(whole *model.Manifest, isChosen func(id string) bool) (ids []string) {
 	follows := make([]bool, len(whole.Resources))
 	for _, n := range whole.Order {
 		r := &whole.Resources[n]
 		follows[n] = isChosen(r.ID()) || slices.ContainsFunc(r.Upstream, func(e model.Edge) bool { return follows[e.On] })
-		if follows[n] {
+		if follows[n] && (!r.OnRequest || isChosen(r.ID())) {
 			ids = append(ids, r.ID())
 		}
 	}

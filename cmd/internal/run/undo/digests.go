@@ -113,7 +113,7 @@ func (d Digester) digest(whole *model.Manifest, ids map[string]bool, withAllSour
 	var local []argfiles.Copied
 	for n := range whole.Resources {
 		r := &whole.Resources[n]
-		if r.Off == "" && ids[r.ID()] {
+		if !r.IsDisabled() && ids[r.ID()] {
 			all.ByID[r.ID()] = Digest{
 				Values: d.hashDigest(r.Digests.Values), Inputs: d.hashDigest(r.Digests.Inputs), Sources: d.hashSources(listTrackedSources(whole, n)),
 				Instances: d.hashInstances(whole, r),
@@ -156,7 +156,7 @@ func (d Digester) hashInstances(whole *model.Manifest, r *model.Resource) (hashe
 func (d Digester) listInstances(whole *model.Manifest) map[string]bool {
 	instances := map[string]bool{}
 	for i := range whole.Resources {
-		if r := &whole.Resources[i]; r.Off == "" {
+		if r := &whole.Resources[i]; !r.IsDisabled() {
 			for _, hash := range d.hashInstances(whole, r) {
 				instances[hash] = true
 			}

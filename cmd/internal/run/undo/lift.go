@@ -146,7 +146,7 @@ func (h *Hold) listUndeclared(o ReviewInput) []string {
 	declared := map[string]bool{}
 	for i := range o.Whole.Resources {
 		r := &o.Whole.Resources[i]
-		declared[r.ID()] = r.Off == ""
+		declared[r.ID()] = !r.IsDisabled()
 	}
 	return slices.DeleteFunc(h.ListChanged(), func(id string) bool { return declared[id] })
 }
@@ -268,5 +268,8 @@ func isSameChange(a, b string) bool {
 // IsWorthPlanning reports whether the plan of r can end the hold: r is held, refreshes a held resource, or was edited.
 // Planning other resources, such as a stopped database, would only make the relevant results uncertain.
 func (h *Hold) IsWorthPlanning(e *Edits, r *model.Resource) bool {
+	if r.Pair != nil { // an opener would run because of the held change itself
+		return false
+	}
 	return h.HasChange(r.ID()) || slices.ContainsFunc(r.Subscribers, h.HasChange) || h.isConnectedEdit(e, r)
 }

@@ -130,10 +130,11 @@ func (c *Recorder) addStep(ctx context.Context, walked *model.Manifest, n int, c
 	return c.record.add(e, len(e.Items)+len(c.record.items) > 0)
 }
 
-// IsRecorded reports whether a change of r is added to the undo record. Check-only resources and reboots are not.
+// IsRecorded reports whether a change of r is added to the undo record. Check-only resources, reboots, openers and closers
+// are not.
 func IsRecorded(r *model.Resource) bool {
 	about := r.Spec.About()
-	return !about.Check && !about.Reboots
+	return !about.Check && !about.Reboots && r.Pair == nil
 }
 
 // begin creates the undo record, or adds this run to the inherited record. Later calls do nothing.
@@ -181,7 +182,7 @@ func (c *Recorder) newStep(whole *model.Manifest, r *model.Resource, checked *mo
 		c.indexed = whole
 		c.byID = make(map[string]*model.Resource, len(whole.Resources))
 		for i := range whole.Resources {
-			if declared := &whole.Resources[i]; declared.Off == "" {
+			if declared := &whole.Resources[i]; !declared.IsDisabled() {
 				c.byID[declared.ID()] = declared
 			}
 		}

@@ -59,7 +59,7 @@ func (w *Walk) listStopped(ctx context.Context) (stopped []int) {
 // is a guarded command that ran.
 func (w *Walk) mayBecomeDue(n int) bool {
 	r, o := w.node(n), w.resultOf(n)
-	if o == nil || len(o.Guards) == 0 {
+	if o == nil || len(o.Guards) == 0 || w.isPartOfPair(n) {
 		return false
 	}
 	if o.Blocks() || o.Ignored || schedule.Purges(r) {
@@ -136,12 +136,13 @@ func (w *Walk) hasDecision(matches func(*model.Result) bool) bool {
 	return false
 }
 
-// markRepeated marks the declared resources from index first on, and their dependents.
+// markRepeated marks the declared resources from index first on, and their dependents. It marks every opener, which
+// runs again only if something inside its pair has work.
 func (w *Walk) markRepeated(first int) []bool {
 	marked := make([]bool, len(w.Decisions))
 	for _, n := range w.Schedule.Manifest.Order {
 		follows := slices.ContainsFunc(w.node(n).Upstream, func(e model.Edge) bool { return marked[e.On] })
-		marked[n] = n < len(w.declared) && (n >= first || follows)
+		marked[n] = n < len(w.declared) && (n >= first || follows || w.node(n).IsOpener())
 	}
 	return marked
 }
@@ -169,6 +170,7 @@ func (w *Walk) repeat(ctx context.Context, first int) error {
 	opts := w.opts.Engine
 	opts.Jobs = 1
 	opts.Act = second.act
+	opts.Skips = func(t *engine.Task) bool { return second.skipsCommand(t) || w.skipHeld(t) != nil }
 	opts.Watch = engine.Watch{Output: second.shown.Output, CommandStarts: second.shown.CommandStarts, Finished: second.finish}
 	results, err := engine.Run(ctx, w.makePlan(w.opts.Replay(), done), opts)
 	for n := range results {
@@ -204,7 +206,7 @@ func (s *secondWalk) act(ctx context.Context, t engine.Task) (model.Result, engi
 func (s *secondWalk) skipsCommand(t *engine.Task) bool {
 	first, about := &s.walk.Decisions[t.Index], t.Resource.Spec.About()
 	switch {
-	case !first.Acted, !about.Unconditional:
+	case !first.Acted, !about.Unconditional, t.Resource.Pair != nil:
 		return false
 	case about.Guarded: // its role instance has a guard
 		return false

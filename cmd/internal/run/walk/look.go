@@ -70,7 +70,7 @@ func (w *Walk) recheckScripts(ctx context.Context) {
 	isLookedAt := func(n int) bool {
 		_, isEarlier := earlier[w.Decisions[n].ID]
 		isStale := w.looks.hasMissedChange(n) || (isEarlier && hasActedEarlier)
-		return ctx.Err() == nil && isStale && w.hasScriptSucceeded(n)
+		return ctx.Err() == nil && isStale && w.hasScriptSucceeded(n) && !w.isPartOfPair(n)
 	}
 	w.beginBatches(ctx, true, isLookedAt)
 	defer w.batches.end()

@@ -85,7 +85,7 @@ func (w *Walk) findPurge(dir int) int {
 // foundNothingToDo reports whether node n is enabled and its Check found no change to make.
 func (w *Walk) foundNothingToDo(n int) bool {
 	o := &w.Decisions[n]
-	return o.Status == model.Stable && !o.Acted && w.node(n).Off == ""
+	return o.Status == model.Stable && !o.Acted && w.node(n).Off == "" && !w.isPartOfPair(n)
 }
 
 // hasBecomeDue rechecks finished resource n, and reports whether it needs a change now. A directory's purge is rechecked

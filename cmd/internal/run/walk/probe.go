@@ -69,3 +69,19 @@ func (w *Walk) planRemaining(ctx context.Context, skipGuards bool) {
 	plan := &model.Plan{Manifest: w.Schedule.Manifest, Whole: w.whole, Memory: w.opts.Memory, Done: w.listEnded()}
 	w.predictedResults = Predict(ctx, plan, engine.Options{Act: preview, SkipGuards: skipGuards})
 }
+
+// isPartOfPair reports whether node n is an opener, a closer, or between the two. Such a node is not rechecked, because its
+// Check may need what the closer has ended, such as a login.
+func (w *Walk) isPartOfPair(n int) bool { return w.node(n).Pair != nil || w.inside[w.node(n).ID()] }
+
+func listInside(m *model.Manifest) map[string]bool {
+	inside := map[string]bool{}
+	for n := range m.Resources {
+		if r := &m.Resources[n]; r.IsCloser() {
+			for _, id := range r.Pair.Inside {
+				inside[id] = true
+			}
+		}
+	}
+	return inside
+}

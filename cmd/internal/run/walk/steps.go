@@ -66,7 +66,7 @@ func (w *Walk) admit(ctx context.Context, t *engine.Task) *model.Result {
 	if waiting := w.delayReboot(ctx, t); waiting != nil {
 		return waiting
 	}
-	if t.Resource.Spec.About().Check {
+	if t.Resource.Spec.About().Check || t.Resource.IsCloser() {
 		return nil
 	}
 	if err := w.run.PassGate(ctx); err != nil {

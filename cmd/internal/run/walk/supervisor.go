@@ -34,7 +34,7 @@ type Supervisor interface {
 
 // skipHeld returns a skipped result if an undo hold blocks reapplying the declared resource, or nil.
 func (w *Walk) skipHeld(t *engine.Task) *model.Result {
-	if t.Resource.Removal {
+	if t.Resource.Removal || t.Resource.Pair != nil {
 		return nil
 	}
 	if why := w.opts.Supervisor.FindHoldReason(t.Resource); why != "" {
@@ -61,9 +61,10 @@ func (w *Walk) delayReboot(ctx context.Context, t *engine.Task) *model.Result {
 	return nil
 }
 
-// superviseChange notifies the supervisor that the node is about to make a change.
+// superviseChange notifies the supervisor that the node is about to make a change. That includes an opener, so that the
+// health checks get their baseline before maintenance mode makes them fail.
 func (t *turn) superviseChange(ctx context.Context) {
-	if undo.IsRecorded(t.task.Resource) {
+	if undo.IsRecorded(t.task.Resource) || t.task.Resource.IsOpener() {
 		t.walk.opts.Supervisor.BeforeChange(ctx, t.task.Resource, &t.checked)
 	}
 }

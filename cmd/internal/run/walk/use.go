@@ -96,7 +96,7 @@ func (w *Walk) addDeclaredUses(u *uses) {
 	succeeded := w.progress.listSucceeded()
 	for i := range w.whole.Resources {
 		r := &w.whole.Resources[i]
-		if r.Off == "" {
+		if !r.IsDisabled() {
 			for _, name := range r.Footprint.Uses {
 				w.addUse(u, model.PathObject(name), r.ID())
 			}

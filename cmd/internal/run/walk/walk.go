@@ -42,6 +42,7 @@ type Walk struct {
 	declared []model.Resource // the selected resources, which are the first nodes
 	isPlan   bool
 	pruneNow bool
+	inside   map[string]bool // ids of the resources inside a model.CommandPair
 
 	ledger   *prune.Ledger                        // writes ownership records; nil if the run stores no state
 	removals []*removal                           // the nodes after the declared resources
@@ -78,6 +79,7 @@ func New(run *scope.Run, s *schedule.Schedule, opts Options) *Walk {
 		declared: s.Input.Selected.Resources,
 		isPlan:   s.Input.IsPlan,
 		pruneNow: s.Input.PruneNow,
+		inside:   listInside(s.Input.Selected),
 		owners:   map[string]func(model.Object) string{},
 	}
 	w.progress.results = make([]*model.Result, len(s.Manifest.Resources))
@@ -111,6 +113,7 @@ func (w *Walk) Run(ctx context.Context, stop error) (results []model.Result, err
 
 	opts := w.opts.Engine
 	opts.Act = w.act
+	opts.Skips = func(t *engine.Task) bool { return w.skipHeld(t) != nil }
 	opts.WarningsFail = w.run.Strict
 	opts.Watch = w.trackResults(ctx, opts.Watch)
 	opts.Outcomes = &w.outcomes

@@ -1,0 +1,55 @@
+package decode
+
+import (
+	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/model"
+)
+
+// addScheduling records `on_request` and `closes` of command n for package resolve, and refuses the properties that
+// contradict them.
+func (d *decoder) addScheduling(body *model.Body, n int) {
+	refuse := func(property, message, suggestion string) {
+		d.refuse(entry.Subject{ID: d.out.IDs[n], Property: property}, body.Values[property].Pos, nil, message, suggestion)
+	}
+	d.out.Resources[n].OnRequest = body.Bool("on_request")
+	if d.out.Resources[n].OnRequest && body.Bool("refreshonly") {
+		refuse("refreshonly", "a command with on_request cannot be refreshed, so it would never run", "drop one of them")
+	}
+	if !body.Has(entry.Closes) {
+		if name := findInEffect(body, "inputs", "refreshonly", "undo"); name != "" {
+			d.out.NotForOpeners = entry.Put(d.out.NotForOpeners, n, entry.PropertyAt{Name: name, Pos: body.Values[name].Pos})
+		}
+		return
+	}
+	switch name := findInEffect(body, "inputs", "creates", "refreshonly", "on_request", "undo"); {
+	case name == "undo":
+		refuse(name, "an undo does not take back a command with closes", "write undo: skip, or leave it out")
+	case name != "":
+		refuse(name, "a command with closes runs whenever its opener has run", "drop "+name+"; onlyif and unless can skip it")
+	}
+	refs := body.Each(entry.Closes)
+	if len(refs) != 1 {
+		refuse(entry.Closes, "it has to name exactly one command", "give each opener a closer of its own")
+		return
+	}
+	d.addReferences(body, n, model.ByRequire, entry.Closes)
+	d.out.Closers = append(d.out.Closers, entry.Link{From: n, Text: refs[0].Text, Pos: refs[0].Pos})
+}
+
+// findInEffect returns the first of the properties that the command has, or "". It ignores false, `undo: skip`, and the
+// `undo` of a role instance, which has the position of the command itself.
+func findInEffect(body *model.Body, names ...string) string {
+	for _, name := range names {
+		v, has := body.Values[name]
+		switch name {
+		case "refreshonly", "on_request":
+			has = v.Bool
+		case "undo":
+			has = has && v.Text != "skip" && v.Pos != body.Pos
+		}
+		if has {
+			return name
+		}
+	}
+	return ""
+}

@@ -1,0 +1,153 @@
+package resolve
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/budget"
+	"github.com/settle-cm/settle/model/graph"
+)
+
+func (g *pairing) refuse(p *pair, message, suggestion string) {
+	subject := entry.Subject{ID: g.IDs[p.closer], Property: entry.Closes}
+	g.sink.RefuseValue(subject.Problem(p.pos, message, suggestion), g.Resources[p.closer].Values)
+}
+
+// addPair validates one reference under `closes`, and adds its pair.
+func (g *pairing) addPair(link entry.Link, names *names) {
+	ref, _ := model.ParseRef(link.Text)
+	n, exists := names.indexes[ref]
+	p := &pair{opener: n, closer: link.From, pos: link.Pos}
+	opener, closer := &g.Resources[n], &g.Resources[link.From]
+	_, lacksFact := closer.Spec.(*model.Waiting)
+	switch {
+	case !exists && (closer.Off != "" || lacksFact): // the opener exists on other hosts, or once the fact is read
+	case !exists || opener.Type != closer.Type || opener == closer:
+		g.refuse(p, link.Text+" is not the name of another command", "name one exec resource, without a pattern")
+	case opener.IsOpener():
+		g.refuse(p, opener.Pair.Closer+" closes "+opener.ID()+" already", "join both cleanups in one command")
+	case opener.Pair != nil || closer.Pair != nil:
+		g.refuse(p, "a command cannot both close one pair and open another", "split it into two commands")
+	default:
+		closer.Pair = &model.CommandPair{Opener: opener.ID(), Closer: closer.ID()}
+		opener.Pair = closer.Pair
+		opener.Stays, closer.Stays = false, false
+		g.pairs = append(g.pairs, p)
+		g.checkOpener(p)
+	}
+}
+
+func (g *pairing) checkOpener(p *pair) {
+	property, has := g.NotForOpeners[p.opener]
+	if !has {
+		return
+	}
+	message := "it runs whenever something that depends on it may have work"
+	suggestion := "move " + property.Name + " to the commands that require it"
+	if property.Name == "undo" {
+		message, suggestion = "an undo has nothing to take back", "write undo: skip, or leave it out"
+	}
+	subject := entry.Subject{ID: g.IDs[p.opener], Property: property.Name}
+	g.sink.Refuse(subject.Problem(property.Pos, g.IDs[p.closer]+" closes this command, so "+message, suggestion))
+}
+
+// refuseUnused refuses an opener on which only its closer depends. It would never run, and the steps that were meant to
+// require it would run without it. Resources that are off count as dependents, and so may a `for_each` without items.
+func (g *pairing) refuseUnused() {
+	for _, p := range g.pairs {
+		isUsed := slices.ContainsFunc(g.downstream[p.opener], func(n int) bool { return n != p.closer })
+		if !isUsed && !g.HasHiddenEdges && !g.OmitsDependents[g.Resources[p.opener].File] {
+			g.refuse(p, "nothing else depends on "+g.IDs[p.opener]+", so it would never run",
+				"add require: "+g.IDs[p.opener]+" to each step that has to run between the two")
+		}
+	}
+}
+
+// refuseCrossing refuses pairs that each have to stay open until the other is closed.
+func (g *pairing) refuseCrossing() {
+	component, _ := graph.Components(listUpstream(g.Resources))
+	for _, p := range g.pairs {
+		if at := slices.IndexFunc(p.inside, func(n int) bool { return component[n] == component[p.closer] }); at >= 0 {
+			id := g.IDs[p.inside[at]]
+			g.refuse(p, id+" has to run before this command, but after another closer that waits for this command",
+				"add require: "+g.IDs[p.closer]+" to "+id+", if it does not need "+g.IDs[p.opener])
+			return
+		}
+	}
+}
+
+// warnOfUnconnected warns of commands that are written inside a pair, but do not run inside it. The pairs of one
+// declaration, as with `for_each`, are judged together, because the items of the steps lie between all of them.
+func (g *pairing) warnOfUnconnected() {
+	groups := map[model.Pos][]*pair{}
+	for _, p := range g.pairs {
+		groups[p.pos] = append(groups[p.pos], p)
+	}
+	for _, p := range g.pairs {
+		if group := groups[p.pos]; group[0] == p {
+			g.checkBetween(group)
+		}
+	}
+}
+
+func (g *pairing) checkBetween(group []*pair) {
+	p, last := group[0], group[len(group)-1].closer
+	var between, openers, closers []int
+	from, to := len(g.order), 0
+	for n := p.opener + 1; n < last; n++ {
+		if g.isWrittenInside(n, p) {
+			between = append(between, n)
+			from, to = min(from, g.position[n]), max(to, g.position[n])
+		}
+	}
+	for _, p := range group {
+		openers, closers = append(openers, p.opener), append(closers, p.closer)
+	}
+	if between == nil || !g.sink.Spend(p.pos, budget.Steps, last-p.opener) {
+		return
+	}
+	dependents := markReached(openers, func(n int) []int { return g.downstream[n] }, func(n int) bool { return g.position[n] <= to })
+	upstream := func(n int) []int { return listUpstream(g.Resources[n : n+1])[0] }
+	isNear := func(n int) bool { return g.position[n] >= from }
+	beforeOpener, beforeCloser := markReached(openers, upstream, isNear), markReached(closers, upstream, isNear)
+	for _, n := range between {
+		if dependents[n] || beforeOpener[n] {
+			continue
+		}
+		opener := g.IDs[p.opener]
+		message := "it is written between " + opener + " and " + g.IDs[p.closer] + ", but may run without " + opener
+		problem := entry.Subject{ID: g.IDs[n]}.Problem(g.Resources[n].Pos, message, "add require: "+opener+", or move it above that command")
+		if beforeCloser[n] { // it may prepare the cleanup
+			g.sink.Note(problem)
+		} else {
+			g.sink.Warn(problem)
+		}
+	}
+}
+
+// isWrittenInside reports whether resource n is an ordinary command that stands between the two commands of p. If those
+// are in different files, any command counts.
+func (g *pairing) isWrittenInside(n int, p *pair) bool {
+	r, opener, closer := &g.Resources[n], &g.Resources[p.opener], &g.Resources[p.closer]
+	if r.Type != opener.Type || r.Pair != nil || r.Off != "" {
+		return false
+	}
+	precedes := func(a, b model.Pos) bool { return a.File == b.File && cmp.Or(a.Line-b.Line, a.Column-b.Column) < 0 }
+	return opener.File != closer.File || precedes(opener.Pos, r.Pos) && precedes(r.Pos, closer.Pos)
+}
+
+// markReached returns the resources that can be reached from start over next, passing only those for which admits holds.
+func markReached(start []int, next func(n int) []int, admits func(n int) bool) map[int]bool {
+	reached := map[int]bool{}
+	for open := slices.Clone(start); len(open) > 0; open = open[1:] {
+		for _, n := range next(open[0]) {
+			if !reached[n] && admits(n) {
+				reached[n] = true
+				open = append(open, n)
+			}
+		}
+	}
+	return reached
+}

@@ -1,0 +1,172 @@
+package engine
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// causeNotNeeded marks an opener that found no work inside its pair.
+const causeNotNeeded model.CauseKind = "not_needed"
+
+// predictableTypes are the types whose Check an opener may call early. Any other type counts as having work.
+var predictableTypes = []string{"exec", "file", "service"}
+
+// opening is the Spec of an opener during a walk. It acts only if one of its steps may have work.
+type opening struct {
+	model.Spec
+	steps       []step
+	owedClosers []Task // see listOwedClosers
+}
+
+// step is a resource that an opener checks for work before that resource's turn.
+type step struct {
+	Task
+	isSkipped bool // it will not run, because of a failed dependency or Options.Skips
+	isEarly   bool // a plan expects a dependency to change before the opener
+}
+
+func (w *walk) adaptOpener(p *pair, t Task) Task {
+	if lacksFact(t.Resource) {
+		return t
+	}
+	t.Stray = cmp.Or(t.Stray, w.findStrayInside(p))
+	t.Resource = withSpec(t.Resource, &opening{Spec: t.Resource.Spec, steps: w.listSteps(p), owedClosers: w.listOwedClosers(p)})
+	return t
+}
+
+// listSteps describes the resources of p.ahead, from the results that are known when the opener has its turn.
+func (w *walk) listSteps(p *pair) (steps []step) {
+	isSkipped := map[int]bool{}
+	blocks := func(on int) bool {
+		return isSkipped[on] || w.results[on].Status != model.NotReached && w.results[on].Blocks()
+	}
+	isChanging := func(e model.Edge) bool { return w.results[e.On].Pending || w.nodes[e.On].pending >= 0 }
+	// The opener's own node.pending includes its turns, which only some of the steps depend on.
+	isOpenerEarly := slices.ContainsFunc(w.m.Resources[p.opener].Upstream, isChanging)
+	for _, n := range p.ahead {
+		s := step{Task: w.taskAhead(n)}
+		isSkipped[n] = len(w.m.ListNeeded(n, blocks, nil)) > 0 || w.opts.Skips != nil && w.opts.Skips(&s.Task)
+		s.isSkipped = isSkipped[n]
+		if w.mustClose(n) && slices.Contains(w.pairs.around[n], p) { // it runs despite failures, and may need this pair
+			s.Ask.Refresh, s.isSkipped = model.Yes, false
+		}
+		s.isEarly = isOpenerEarly || slices.ContainsFunc(s.Resource.Upstream, func(e model.Edge) bool { return e.On != p.opener && isChanging(e) })
+		steps = append(steps, s)
+	}
+	return steps
+}
+
+// taskAhead returns the task for checking resource n before its turn. It skips guards, because they may need what the
+// opener opens.
+func (w *walk) taskAhead(n int) Task {
+	r := &w.m.Resources[n]
+	ask := model.Ask{
+		ID: r.ID(), Owed: w.plan.Memory.OwedTo(r), Unfinished: w.recallUnfinished(n), LastState: w.recallLastState(n),
+		IsAside: true, SkipGuards: true,
+	}
+	for _, e := range r.Upstream {
+		on := &w.results[e.On]
+		willClose := on.Status == model.NotReached && w.mustClose(e.On)
+		if e.Refresh && (on.Refreshes == model.Yes || willClose) {
+			ask.RefreshedBy = append(ask.RefreshedBy, on.ID)
+		}
+	}
+	if len(ask.Owed)+len(ask.RefreshedBy) > 0 {
+		ask.Refresh = model.Yes
+	}
+	return Task{Resource: r, Index: n, ID: ask.ID, Ask: ask}
+}
+
+// Check looks for work inside the pair, and then lets the opener's own guards decide.
+func (o *opening) Check(ctx context.Context, ask model.Ask) (model.Decision, error) {
+	work := o.findWork(ctx, ask.Preview)
+	d := model.Decision{Reason: "nothing that depends on it has work", Causes: []model.Cause{{Kind: causeNotNeeded}}}
+	var err error
+	if len(work.due) > 0 || ask.Refresh == model.Yes {
+		d, err = o.Spec.Check(ctx, ask)
+	}
+	if d.Act {
+		d.Reason = o.explain(&d, work, ask.Preview)
+	}
+	if len(work.always) == 0 {
+		d.Read = append(d.Read, "closes") // so that an earlier change makes the plan say "may run"
+	}
+	d.InputSum = strings.Join(work.inputSums, " ")
+	d.Reversal = &model.Reversal{}
+	return d, err
+}
+
+// explain returns why the opener runs. d is the decision of its own Check.
+func (o *opening) explain(d *model.Decision, work insideWork, isPlan bool) string {
+	reason := d.Reason
+	if hasGuard := len(d.Read)+len(d.Unread) > 0; isPlan && len(work.always) > 0 && !hasGuard {
+		reason = "opens in every apply, for " + model.ListPaths(work.always)
+	} else if len(work.due) > 0 {
+		reason = "needed by " + model.ListPaths(work.due)
+	}
+	var closers []string
+	for i := range o.owedClosers {
+		closers = append(closers, o.owedClosers[i].ID)
+	}
+	if closers != nil {
+		reason += "; preceded by the outstanding cleanup " + model.ListPaths(closers)
+	}
+	return reason
+}
+
+// insideWork is the result of checking an opener's steps.
+type insideWork struct {
+	due    []string // ids of the steps that may have work
+	always []string // the part of due that may have work in every run
+	// inputSums bind a saved plan to the inputs of the steps. The steps cannot do that themselves, because the plan expects
+	// the opener to change something before them.
+	inputSums []string
+}
+
+func (o *opening) findWork(ctx context.Context, isPlan bool) (work insideWork) {
+	mayChange := map[int]bool{} // by resource: it, or something before it, is expected to change
+	for i := range o.steps {
+		s := &o.steps[i]
+		d, isAlways := s.predict(ctx)
+		isEarly := s.isEarly || slices.ContainsFunc(s.Resource.Upstream, func(e model.Edge) bool { return mayChange[e.On] })
+		mayChange[s.Index] = isEarly || d.Act && !s.Resource.Spec.About().Check
+		hasInputs := d.InputSum != "" || slices.Contains(d.Read, "inputs")
+		if hasInputs && (!isPlan || !isEarly) {
+			work.inputSums = append(work.inputSums, fmt.Sprintf("%x", sha256.Sum256([]byte(s.ID+" "+d.InputSum))))
+		}
+		if !d.Act || s.isSkipped {
+			continue
+		}
+		work.due = append(work.due, s.ID)
+		if isAlways {
+			work.always = append(work.always, s.ID)
+		}
+	}
+	return work
+}
+
+// predict returns a decision whose Act is set if the step may have work. isAlways is set if that holds in every run.
+func (s *step) predict(ctx context.Context) (d model.Decision, isAlways bool) {
+	r, isRefreshed := s.Resource, s.Ask.Refresh == model.Yes
+	switch {
+	case r.Off != "":
+		return d, false
+	case r.Removal, lacksFact(r):
+		return model.Decision{Act: true}, false
+	case r.Pair != nil: // an inner pair has work only through its own steps
+		return model.Decision{Act: isRefreshed}, false
+	case !slices.Contains(predictableTypes, r.Type), r.Footprint.Purge != nil:
+		return model.Decision{Act: true}, true
+	}
+	d, err := withoutGuards(r.Spec).Check(ctx, s.Ask)
+	if err != nil { // the opener may provide what is missing
+		return model.Decision{Act: true}, false
+	}
+	return d, r.Type == "exec" && len(d.Read) == 0 && !isRefreshed && s.Ask.Unfinished == ""
+}

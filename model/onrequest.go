@@ -1,0 +1,43 @@
+package model
+
+import "slices"
+
+// AwaitsRequest reports whether r is off only because it has `on_request`. Selection.Select turns a requested command on.
+func (r *Resource) AwaitsRequest() bool {
+	return r.OnRequest && r.Off != "" && r.OffBy.Property == "on_request"
+}
+
+// IsDisabled reports whether r is off in every selection, because a condition is false.
+func (r *Resource) IsDisabled() bool { return r.Off != "" && !r.AwaitsRequest() }
+
+// names reports whether Only has the id or the alias of r.
+func (s Selection) names(r *Resource) bool {
+	return slices.Contains(s.Only, r.ID()) || r.Alias != "" && slices.Contains(s.Only, r.AliasID())
+}
+
+// markRequested marks the commands with `on_request` that Only names, and those that they require.
+func (s Selection) markRequested(m *Manifest) []bool {
+	requested := make([]bool, len(m.Resources))
+	for _, n := range slices.Backward(m.Order) {
+		r := &m.Resources[n]
+		requested[n] = r.OnRequest && (requested[n] || s.names(r))
+		if !requested[n] {
+			continue
+		}
+		for _, e := range r.Upstream {
+			if e.By <= ByNotify { // an implicit dependency requests nothing
+				requested[e.On] = true
+			}
+		}
+	}
+	return requested
+}
+
+// enableRequests turns on the commands with `on_request`, in a selection that has only the requested ones.
+func (m *Manifest) enableRequests() {
+	for n := range m.Resources {
+		if r := &m.Resources[n]; r.AwaitsRequest() {
+			r.Off, r.OffBy = "", OffCause{}
+		}
+	}
+}

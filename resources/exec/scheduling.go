@@ -1,0 +1,20 @@
+package exec
+
+import "github.com/settle-cm/settle/model"
+
+// The loader and the engine implement these properties, because they concern several resources.
+var (
+	closesProperty = model.Property{
+		Name: "closes", Kind: model.Refs, Meaning: "the command that this one cleans up after, also after a failure or a signal",
+		More: `The named command, the opener, runs only if something that depends on it may have work. ` +
+			`Once it has started, this command runs after those resources, whatever happens. If settle is killed, the next apply runs it.
+
+This command also follows a failed opener, so it has to succeed if nothing is open. Both commands count as undo: skip.`,
+		Example: "exec#maintenance-on",
+	}
+	onRequestProperty = model.Property{
+		Name: "on_request", Kind: model.Bool, Default: "false", Meaning: "run only if --only names it, or another such command that requires it",
+		More:    `Tags and role instances never select it. It cannot subscribe, and only other such commands can depend on it.`,
+		Example: "true",
+	}
+)

@@ -1,0 +1,15 @@
+- file: [/tmp/x: {}]
+- exec:
+    - a: {inputs: x}
+    - b: {refreshonly: true, subscribe: file#/tmp/x}
+    - c: {undo: again}
+    - unused: {undo: skip}
+    - step: {require: [exec#a, exec#b, exec#c], when: false}
+    - end-a: {closes: exec#a}
+    - end-b: {closes: exec#b}
+    - end-c: {closes: exec#c}
+    - end-unused: {closes: exec#unused}
+    - second: {closes: exec#a}
+    - of-closer: {closes: exec#end-a}
+    - of-file: {closes: file#/tmp/x}
+    - of-pattern: {closes: exec#end-*}

@@ -1,0 +1,8 @@
+- exec:
+    - down: {}
+    - typo: {closes: exec#dwon}
+    - bare: {closes: down}
+    - both: {closes: [exec#down, exec#typo]}
+    - itself: {closes: exec#itself}
+    - once: {closes: exec#down, creates: done}
+    - undone: {closes: exec#down, undo: again}

@@ -1,0 +1,6 @@
+- exec:
+    - clean: {on_request: true, before: exec#test}
+    - build: {require: exec#clean, notify: exec#seed}
+    - test: {}
+    - seed: {on_request: true}
+    - never: {on_request: true, refreshonly: true}
