@@ -1,6 +1,8 @@
 package provision
 
 import (
+	"errors"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
@@ -53,8 +55,8 @@ func (s *server) decodeDelegation(b *model.Body) {
 	}
 }
 
-// noteControllerFiles returns the notes about the controller's files. A plan also gets notes for a missing helper or signer
-// and for a pause, which the host cannot see.
+// noteControllerFiles returns the notes about the controller's files. In a plan, it also reports a missing helper,
+// jwt_signing_key or jwt_signing_token, and an existing pause_file, because the host cannot check these files.
 func (s *server) noteControllerFiles(isPlan bool) []string {
 	notes := s.noteSignerExpiry()
 	if !isPlan || len(s.helper) == 0 {
@@ -64,8 +66,12 @@ func (s *server) noteControllerFiles(isPlan bool) []string {
 		notes = append(notes, "the controller cannot run the helper: "+err.Error())
 	}
 	for _, file := range []struct{ property, path string }{{"jwt_signing_key", s.signingKey}, {"jwt_signing_token", s.signingToken}} {
-		if _, err := os.Stat(file.path); file.path != "" && err != nil {
+		switch _, err := os.Stat(file.path); {
+		case file.path == "" || err == nil:
+		case errors.Is(err, fs.ErrNotExist):
 			notes = append(notes, "the controller cannot find "+file.property+" "+file.path+"; correct the path")
+		default:
+			notes = append(notes, "the controller cannot read "+file.property+": "+err.Error()+"; correct the path or its permissions")
 		}
 	}
 	if _, err := os.Lstat(s.pauseFile); err == nil {

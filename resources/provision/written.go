@@ -98,7 +98,7 @@ func (s *server) refuseForeignKey(changes []change) error {
 		replacesKey := c.replace && filepath.Base(c.path) == keyFile
 		if replacesKey && c.isForeign && !s.wasEnrolledIn(filepath.Dir(c.path), changes) {
 			return fmt.Errorf("refusing to overwrite %s: this resource did not write that key, and declares the ssldir %s; "+
-				"let the helper return that ssldir, or move the key away if no other server uses it", c.path, s.ssldir)
+				"let the helper return that ssldir, or move the key away if no other program on this host uses it", c.path, s.ssldir)
 		}
 	}
 	return nil

@@ -139,8 +139,8 @@ func (p *Payload) SumHelpers(h *hosts.Host) (sums string) {
 	return sums
 }
 
-// noteKeysInProject returns a note for each signing key that only helper_on: controller keeps from the hosts. A manifest
-// without helper_on in the same directory would send it.
+// noteKeysInProject returns a note for each signing key that only helper_on: controller keeps from the hosts. Another
+// manifest in the same directory would send the key, unless it also uses that key with helper_on: controller.
 func (p *Payload) noteKeysInProject(h *hosts.Host) (notes model.Problems) {
 	for _, d := range p.listDelegated(h) {
 		for _, key := range d.Keys {
