@@ -71,7 +71,7 @@ func (g *pairing) refuseCrossing() {
 	for _, p := range g.pairs {
 		if at := slices.IndexFunc(p.inside, func(n int) bool { return component[n] == component[p.closer] }); at >= 0 {
 			id := g.IDs[p.inside[at]]
-			g.refuse(p, id+" has to run before this command, but after another closer that waits for this command",
+			g.refuse(p, id+" is inside this pair, but the order of another pair puts it after this command",
 				"add require: "+g.IDs[p.closer]+" to "+id+", if it does not need "+g.IDs[p.opener])
 			return
 		}

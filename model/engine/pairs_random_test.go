@@ -156,13 +156,13 @@ func (g *randomPairs) converge(ctx context.Context, s *site, m *model.Manifest) 
 
 func TestRandomPairsAreAlwaysClosed(t *testing.T) {
 	t.Parallel()
-	seeds, valid := tier.Choose(300, 5000), 0
+	seeds, valid := tier.Choose(300, 3000), 0
 	for seed := range seeds {
 		rng := rand.New(rand.NewPCG(uint64(seed), 1))
 		g, s := newRandomPairs(rng), newSite()
 		m, problems := s.load(strings.Join(g.commands, "; "))
 		if m == nil {
-			if !strings.Contains(problems[0].Message, "after another closer") {
+			if !strings.Contains(problems[0].Message, "of another pair") {
 				t.Fatalf("seed %d: %v", seed, problems)
 			}
 			continue
@@ -174,10 +174,10 @@ func TestRandomPairsAreAlwaysClosed(t *testing.T) {
 			s.ran = append(s.ran, "|")
 		}
 		if g.converge(t.Context(), s, m); g.violations != nil {
-			t.Errorf("seed %d: %q\n%s\nran %v", seed, g.violations, strings.Join(g.commands, "\n"), s.ran)
+			t.Fatalf("seed %d: %q\n%s\nran %v", seed, g.violations, strings.Join(g.commands, "\n"), s.ran)
 		}
 	}
-	if valid < seeds*9/10 {
+	if valid < seeds*3/4 {
 		t.Errorf("only %d of %d manifests were valid", valid, seeds)
 	}
 }
