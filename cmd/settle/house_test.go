@@ -78,7 +78,7 @@ var libraries = map[string][]string{
 	"gopkg.in/yaml.v3":                     {"manifests", "cmd/internal/project", "cmd/internal/remote", "cmd/internal/cli/typetest", "cmd/internal/cli/capture", "cmd/internal/cli/importer", "cmd/settle-fleet"},
 	"github.com/expr-lang/expr":            {"model"},
 	"github.com/kballard/go-shellquote":    {"providers", "manifests", "cmd/internal/remote"},
-	"github.com/bmatcuk/doublestar/v4":     {"providers", "manifests", "cmd/internal/remote"},
+	"github.com/bmatcuk/doublestar/v4":     {"model/fileset", "providers", "manifests", "cmd/internal/remote"},
 	"github.com/go-crypt/x":                {"manifests"},
 	"mvdan.cc/sh/v3/syntax":                {"providers"},
 	"github.com/klauspost/compress":        {"providers"},
