@@ -7,6 +7,7 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"github.com/settle-cm/settle/model/fileset"
 	"github.com/settle-cm/settle/model/shelltext"
 )
 
@@ -57,6 +58,8 @@ type ReadPath struct {
 	// Match reports whether the pattern matches a path; with below set also whether it
 	// may match something below that path.
 	Match func(path string, below bool) bool
+	// Input is set for an item of `inputs`. The command keeps the same pointer, and reads what the loader adds.
+	Input *fileset.Input
 }
 
 // OccupiedPath is a path whose entry a resource manages. Resources that make

@@ -28,6 +28,9 @@ type Brief struct {
 	// IsInSync marks a "may run" result of a resource that needs no change now, and that no refresh can reach.
 	IsInSync bool `json:"in_sync,omitempty"`
 
+	IsBuild bool   `json:"build,omitempty"`  // a command with `generates` is due, so it has a row even if it ends unchanged
+	Detail  string `json:"detail,omitempty"` // a note that only --verbose shows
+
 	// These replace the full reason if a plan cannot check the resource until earlier resources have run.
 	Reason string `json:"reason,omitempty"` // names only the first of those resources
 	Error  string `json:"error,omitempty"`  // the Check error; "" if it only lacks a program, or an object that they create

@@ -89,7 +89,7 @@ func (rows AccessRows) Redact(redact func(string) string) {
 }
 
 func (b *Brief) redact(redact func(string) string) {
-	redactTexts(redact, &b.Diff, &b.Reason, &b.Error, &b.Parent)
+	redactTexts(redact, &b.Diff, &b.Reason, &b.Error, &b.Parent, &b.Detail)
 	redactTexts(redact, &b.Surroundings.Cwd, &b.Surroundings.User, &b.Surroundings.Variables)
 	b.Role.Given = slices.Clone(b.Role.Given) // the slice is shared with the role instance
 	for i := range b.Role.Given {

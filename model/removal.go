@@ -1,6 +1,10 @@
 package model
 
-import "context"
+import (
+	"context"
+
+	"github.com/settle-cm/settle/model/fileset"
+)
 
 // Footprint is what pruning, plans and rollbacks need to know about a resource, in addition to its claims. It determines
 // the order of removals, and which objects must be kept. Only Needs affects the order of declared resources.
@@ -11,6 +15,8 @@ type Footprint struct {
 
 	Creates Creates // nil unless the resource is a command with `creates`
 	Touches string  // the path of a `file` without content, which creates an empty file if the path is missing
+
+	Generates *fileset.Set // nil unless the resource is a command with `generates`
 
 	// These describe the path that the resource manages.
 	Directory bool // it must be a directory

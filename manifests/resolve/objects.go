@@ -223,8 +223,11 @@ func addCreates(in entry.Entries) {
 			purged[c.Name] = n
 		}
 	}
-	for i := 0; len(purged) > 0 && i < len(in.Makes); i++ {
-		if m := in.Makes[i]; len(m.Path) <= entry.MaxPath && findNearest(m.Path, purged, found) >= 0 {
+	if len(purged) == 0 {
+		return
+	}
+	for _, m := range append(listOutputBases(in.Resources), in.Makes...) {
+		if len(m.Path) <= entry.MaxPath && findNearest(m.Path, purged, found) >= 0 {
 			r := &in.Resources[m.Resource]
 			r.Objects = append(r.Objects, model.Claim{Object: model.PathObject(m.Path), Role: model.RoleNeeds})
 		}

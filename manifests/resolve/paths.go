@@ -85,6 +85,7 @@ func addParents(in entry.Entries, sink *entry.Sink) {
 	joinImplied(in.Resources, edges, model.ByParent)
 	addReads(in, links, occupied, sink)
 	joinImplied(in.Resources, listTreeReads(in, links, sink), model.BySource)
+	addOutputs(in, links, sink)
 }
 
 // indexOccupied returns the index in in.Occupied of each occupied path.

@@ -1,6 +1,7 @@
 package resolve
 
 import (
+	"fmt"
 	"slices"
 	"sort"
 	"strings"
@@ -92,7 +93,12 @@ func (m *makers) listEditors(r entry.ReadPath) []int {
 // listMatching returns the resources that make something which a pattern matches. Only
 // paths below the pattern's directory are compared: the list may have 100,000 paths.
 func (m *makers) listMatching(r model.ReadPath) []int {
-	resources, known := m.matching[r.Pattern]
+	key, exclusions := r.Pattern, 0
+	if r.Input != nil && len(r.Input.Exclude) > 0 {
+		key, exclusions = fmt.Sprintf("%q %q", r.Pattern, r.Input.Exclude), len(r.Input.Exclude)
+		m.compared += exclusions
+	}
+	resources, known := m.matching[key]
 	if known || r.Pattern == "" {
 		return resources
 	}
@@ -106,7 +112,7 @@ func (m *makers) listMatching(r model.ReadPath) []int {
 				break
 			}
 			const usual = 64 // bytes of a pattern; the time for a longer one grows with the length of the name
-			m.compared += 1 + max(0, len(r.Pattern)-len(r.Path)-usual)*len(name)/usual
+			m.compared += 1 + exclusions + max(0, len(r.Pattern)-len(r.Path)-usual)*len(name)/usual
 			if m.compared > entry.MaxMatches || !r.Match(written+name, o.tree) {
 				continue
 			}
@@ -117,6 +123,6 @@ func (m *makers) listMatching(r model.ReadPath) []int {
 		}
 	}
 	slices.Sort(resources)
-	m.matching[r.Pattern] = slices.Compact(resources)
-	return m.matching[r.Pattern]
+	m.matching[key] = slices.Compact(resources)
+	return m.matching[key]
 }

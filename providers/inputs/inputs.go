@@ -9,7 +9,9 @@ import (
 	"crypto/sha256"
 	"encoding/base64"
 	"encoding/binary"
-	"time"
+	"sync"
+
+	"github.com/settle-cm/settle/model/fileset"
 )
 
 // Query asks for the input files of one command.
@@ -19,6 +21,11 @@ type Query struct {
 	Patterns []string // paths, and patterns with *, ?, […], {…} and **
 	Except   []string // absolute paths that no pattern matches: the command makes them
 	Key      []byte   // of all sums; nil: the files are found, and not summed up
+
+	Exclude    fileset.Exclusions // files and directories that no pattern matches
+	Outputs    fileset.Set        // the command's own outputs, which no pattern matches either
+	WithHidden []string           // the Patterns that match hidden files too
+	AreOutputs bool               // Patterns are from `generates`: they match as in a fileset.Set, and a path may be missing
 }
 
 // Found is the answer to a Query.
@@ -28,34 +35,54 @@ type Found struct {
 	Changes   []string // the first files that differ, such as "main.c changed"
 	More      int      // how many further files differ
 	Unmatched []string // patterns without a file
-	Reread    bool     // the content of a file was read
+	Reread    bool     // the content of a file was read, or its stored stamp is outdated
 	Remember  func()   // makes these files the ones that later runs compare with
+
+	Hidden        string                   // a hidden file or directory that a pattern DIR/** leaves out, or ""
+	HiddenPattern string                   // a pattern that would include Hidden
+	ListPaths     func() []string          // returns the paths of all files
+	ListDiffering func() map[string]string // returns the digests of the files that are new or changed since Compared, by path
 }
 
 // Find returns the input files of a command as they are now. A path that is missing
 // or names no file is an error.
 func (m *Memory) Find(ctx context.Context, q Query) (Found, error) {
-	now := time.Now() // before any file is looked at: see stamp.settled
-	last := m.recall(q.ID)
-	files, unmatched, err := listFiles(q, len(last.files))
+	stored := m.recall(q.listKey())
+	last := sync.OnceValue(func() list {
+		l, _ := decodeList(stored) // a damaged list counts as empty
+		return l
+	})
+	s, err := m.cache.scan(ctx, q, last)
 	if err != nil {
 		return Found{}, err
 	}
-	reread, err := readFiles(ctx, q, files, last.files, now)
-	if err != nil {
-		return Found{}, err
+	found := Found{
+		Unmatched: s.unmatched, Remember: func() {}, Hidden: s.hidden.path, HiddenPattern: s.hidden.pattern,
+		ListPaths: s.listPaths, ListDiffering: func() map[string]string { return listDiffering(last().files, s.files) },
 	}
-	if files, err = dropGone(files); err != nil {
-		return Found{}, err
-	}
-	found := Found{Unmatched: unmatched, Reread: reread, Remember: func() {}}
 	if q.Key == nil {
 		return found, nil
 	}
-	found.Sum, found.Compared = sumList(q.Key, files), last.sum
-	found.Changes, found.More = compare(last.files, files)
-	found.Remember = func() { m.remember(q.ID, list{found.Sum, files}) }
+	found.Sum, found.Compared, found.Reread = s.sum, s.sum, s.reread
+	found.Remember = func() { m.remember(q.listKey(), s.encode()) }
+	if s.encode() != stored {
+		gone := "is gone"
+		if q.AreOutputs {
+			gone = "is missing"
+		}
+		found.Compared, found.Reread = last().sum, true
+		found.Changes, found.More = compare(last().files, s.files, gone)
+	}
 	return found, nil
+}
+
+// listPaths returns the paths of the files.
+func (l *list) listPaths() []string {
+	paths := make([]string, len(l.files))
+	for i := range l.files {
+		paths[i] = l.files[i].path
+	}
+	return paths
 }
 
 // sumList returns the sum of the names and contents of files.
@@ -73,8 +100,9 @@ func sumList(key []byte, files []file) string {
 // maxNamed is how many changed files are named.
 const maxNamed = 3
 
-// compare names the files that differ between two lists, both sorted by path.
-func compare(last, now []file) (changes []string, more int) {
+// compare names the files that differ between two lists, both sorted by path. gone are the
+// words for a file that only last has.
+func compare(last, now []file, gone string) (changes []string, more int) {
 	add := func(path, what string) {
 		if len(changes) == maxNamed {
 			more++
@@ -88,7 +116,7 @@ func compare(last, now []file) (changes []string, more int) {
 			add(now[0].path, "is new")
 			now = now[1:]
 		case len(now) == 0 || last[0].path < now[0].path:
-			add(last[0].path, "is gone")
+			add(last[0].path, gone)
 			last = last[1:]
 		default:
 			if last[0].sum != now[0].sum {

@@ -57,7 +57,7 @@ func TestPatternsMatchAsInAShell(t *testing.T) {
 		"*.rs":               "",
 	} {
 		q := Query{Dir: dir, Patterns: []string{pattern}, Except: []string{filepath.Join(dir, "out.c")}, Key: key}
-		files, unmatched, err := listFiles(q, 0)
+		files, unmatched, err := (&walker{Query: q, dirs: map[string][]os.DirEntry{}}).listFiles(0)
 		if err == nil {
 			_, err = readFiles(t.Context(), q, files, nil, time.Now())
 		}
@@ -174,7 +174,7 @@ func TestChangesAreNamed(t *testing.T) {
 		{"", "a1 b1 c1 d1 e1", []string{"a is new", "b is new", "c is new"}, 2},
 		{"a1 b1", "", []string{"a is gone", "b is gone"}, 0},
 	} {
-		changes, more := compare(list(row.last), list(row.now))
+		changes, more := compare(list(row.last), list(row.now), "is gone")
 		if d := cmp.Diff(row.want, changes); d != "" || more != row.more {
 			t.Errorf("%s -> %s: %d more, %s", row.last, row.now, more, d)
 		}
@@ -189,15 +189,16 @@ func TestMemoryIsReadBack(t *testing.T) {
 	m := &Memory{}
 	m.recall("")
 	for _, id := range []string{"exec#a", "exec#gone"} {
-		m.remember(id, list{"sum", files})
+		m.remember(id, encodeList(list{"sum", files}))
 	}
 	text := m.Encode(map[string]bool{"exec#a": true})
 	again := &Memory{Load: func() []byte { return text }}
 	allow := cmp.AllowUnexported(list{}, file{}, stamp{})
-	if d := cmp.Diff(list{"sum", files}, again.recall("exec#a"), allow); d != "" {
+	read, _ := decodeList(again.recall("exec#a"))
+	if d := cmp.Diff(list{"sum", files}, read, allow); d != "" {
 		t.Error(d)
 	}
-	if l := again.recall("exec#gone"); l.files != nil {
+	if l := again.recall("exec#gone"); l != "" {
 		t.Errorf("%+v", l)
 	}
 	if again.Encode(nil) != nil {

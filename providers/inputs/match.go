@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"io/fs"
 	"os"
 	"path"
 	"path/filepath"
@@ -45,23 +44,29 @@ func Match(pattern, name string, below bool) bool {
 // listFiles returns the files of a query, sorted by path, each once. It does not look
 // at the files that the query names, and returns the patterns without a file. expected
 // is the likely number of files: growing a long list copies it many times.
-func listFiles(q Query, expected int) (files []file, unmatched []string, err error) {
+func (w *walker) listFiles(expected int) (files []file, unmatched []string, err error) {
 	files = make([]file, 0, expected)
-	for _, text := range q.Patterns {
+	for _, text := range w.Patterns {
 		pattern := path.Clean(filepath.ToSlash(text))
-		if !IsPattern(pattern) {
+		if !IsPattern(pattern) && !w.AreOutputs {
 			files = append(files, file{path: pattern, named: true})
 			continue
 		}
 		before := len(files)
-		if files, err = q.walk(files, pattern); err != nil {
-			return nil, nil, fmt.Errorf("read inputs %s: %w", text, err)
+		if w.AreOutputs {
+			files, err = w.walkOutput(files, pattern)
+		} else {
+			base, glob := doublestar.SplitPattern(pattern)
+			files, err = w.walk(files, base, glob, slices.Contains(w.WithHidden, text))
+		}
+		if err != nil {
+			return nil, nil, fmt.Errorf("read %ss %s: %w", w.noun(), text, err)
 		}
 		if len(files) > before {
 			continue
 		}
 		// As in a shell, a name such as [id].ts that matches nothing stands for itself.
-		if _, err := os.Lstat(absolute(q.Dir, pattern)); err == nil {
+		if _, err := os.Lstat(absolute(w.Dir, pattern)); err == nil && !w.AreOutputs {
 			files = append(files, file{path: pattern, named: true})
 		} else {
 			unmatched = append(unmatched, text)
@@ -74,44 +79,6 @@ func listFiles(q Query, expected int) (files []file, unmatched []string, err err
 		return strings.Compare(a.path, b.path)
 	})
 	return slices.CompactFunc(files, func(a, b file) bool { return a.path == b.path }), unmatched, nil
-}
-
-// walk adds the files that a pattern matches. Links to directories are not entered,
-// and hidden files match only where the pattern has the dot.
-// The dot has to begin the first name with a wildcard, or a later name.
-func (q *Query) walk(files []file, pattern string) ([]file, error) {
-	base, rest := doublestar.SplitPattern(pattern)
-	add := func(name string, _ fs.DirEntry) error {
-		if base != "." {
-			name = strings.TrimSuffix(base, "/") + "/" + name
-		}
-		if len(q.Except) == 0 || !slices.Contains(q.Except, absolute(q.Dir, name)) {
-			files = append(files, file{path: name})
-		}
-		return nil
-	}
-	err := doublestar.GlobWalk(directory{os.DirFS(absolute(q.Dir, base)), map[string][]fs.DirEntry{}}, rest, add,
-		doublestar.WithNoHidden(), doublestar.WithNoFollow(), doublestar.WithFilesOnly(), doublestar.WithFailOnIOErrors())
-	return files, err
-}
-
-// directory is a directory tree that is read once: for ** the library reads each
-// directory twice.
-type directory struct {
-	fs.FS
-	known map[string][]fs.DirEntry
-}
-
-// ReadDir returns the entries of a directory.
-func (d directory) ReadDir(name string) ([]fs.DirEntry, error) {
-	if entries, ok := d.known[name]; ok {
-		return entries, nil
-	}
-	entries, err := fs.ReadDir(d.FS, name)
-	if err == nil {
-		d.known[name] = entries
-	}
-	return entries, err
 }
 
 // absolute returns the absolute path of a clean one.

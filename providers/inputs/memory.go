@@ -22,6 +22,8 @@ type Memory struct {
 	loaded  bool
 	changed bool
 	lists   map[string]string // encoded, by id: a run may ask for a few of many
+
+	cache cache
 }
 
 // list holds the files of one command.
@@ -33,8 +35,8 @@ type list struct {
 // header is the first line of the text. Another version is not read.
 const header = "settle inputs 1\n"
 
-// recall returns the files of the last success of a command.
-func (m *Memory) recall(id string) list {
+// recall returns the encoded files of the last success of a command.
+func (m *Memory) recall(id string) string {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if !m.loaded {
@@ -43,18 +45,15 @@ func (m *Memory) recall(id string) list {
 			m.lists = decodeLists(m.Load())
 		}
 	}
-	l, err := decodeList(m.lists[id])
-	if err != nil {
-		return list{}
-	}
-	return l
+	return m.lists[id]
 }
 
-func (m *Memory) remember(id string, l list) {
-	text := encodeList(l)
+func (m *Memory) remember(id, text string) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.lists[id], m.changed = text, true
+	if m.lists[id] != text {
+		m.lists[id], m.changed = text, true
+	}
 }
 
 // HasChanged reports whether the memory has changed since it was loaded.
@@ -74,7 +73,7 @@ func (m *Memory) Encode(ids map[string]bool) []byte {
 	}
 	var body []byte
 	for _, id := range slices.Sorted(maps.Keys(m.lists)) {
-		if ids[id] {
+		if ids[strings.TrimSuffix(id, outputsSuffix)] {
 			body = appendText(appendText(body, id), m.lists[id])
 		}
 	}
@@ -106,7 +105,7 @@ func appendText(to []byte, text string) []byte {
 }
 
 func encodeList(l list) string {
-	to := appendText(nil, l.sum)
+	to := appendText(make([]byte, 0, 2*minEncoded*len(l.files)), l.sum)
 	for i := range l.files {
 		f := &l.files[i]
 		to = append(appendText(to, f.path), f.sum[:]...)

@@ -9,7 +9,6 @@ import (
 	"hash"
 	"io"
 	"io/fs"
-	"os"
 	"runtime"
 	"strings"
 	"sync"
@@ -30,6 +29,8 @@ type file struct {
 	state state
 	stamp stamp
 	sum   [sumLen]byte // keyed, of its content
+
+	isCurrent bool // state, stamp and sum come from the same view, so the file is not read again
 }
 
 // state is the kind of a path.
@@ -76,7 +77,7 @@ func readFiles(ctx context.Context, q Query, files, last []file, now time.Time) 
 	var next atomic.Int64
 	var read atomic.Bool
 	work := func() error {
-		r := reader{dir: q.Dir, now: now, key: q.Key}
+		r := reader{dir: q.Dir, now: now, key: q.Key, noun: q.noun()}
 		for {
 			from := int(next.Add(int64(batch))) - batch
 			if from >= len(files) {
@@ -107,6 +108,7 @@ func readFiles(ctx context.Context, q Query, files, last []file, now time.Time) 
 // reader reads files one after the other.
 type reader struct {
 	dir    string
+	noun   string // for errors
 	now    time.Time
 	key    []byte    // nil: no content is read
 	mac    hash.Hash // made with buffer for the first content: most runs read none
@@ -119,6 +121,9 @@ func (r *reader) readBatch(ctx context.Context, files, last []file) error {
 	at := findPath(last, files[0].path)
 	for i := range files {
 		f := &files[i]
+		if f.isCurrent {
+			continue
+		}
 		for at < len(last) && last[at].path < f.path {
 			at++
 		}
@@ -127,7 +132,7 @@ func (r *reader) readBatch(ctx context.Context, files, last []file) error {
 			known = &last[at]
 		}
 		if err := r.readFile(ctx, f, known); err != nil {
-			return fmt.Errorf("read input %s: %w", f.path, err)
+			return fmt.Errorf("read %s %s: %w", r.noun, f.path, err)
 		}
 	}
 	return nil
@@ -158,6 +163,9 @@ func (r *reader) readFile(ctx context.Context, f, known *file) error {
 	case state != isFile || r.key == nil:
 		return nil
 	}
+	if f.stamp != (stamp{}) && f.stamp == now { // an earlier query of this run has hashed it
+		return nil
+	}
 	if known != nil && known.stamp != (stamp{}) && known.stamp == now {
 		f.stamp, f.sum = now, known.sum
 		return nil
@@ -169,7 +177,7 @@ func (r *reader) readFile(ctx context.Context, f, known *file) error {
 
 // sumContent sets the sum of a file's content.
 func (r *reader) sumContent(ctx context.Context, f *file, path string) error {
-	content, err := os.Open(path)
+	content, err := openFile(path)
 	if err != nil {
 		return err
 	}

@@ -1,6 +1,19 @@
 package inputs
 
-import "syscall"
+import (
+	"os"
+	"syscall"
+)
+
+// openFile opens a regular file for reading. os.Open would also try to register it with the poller, which takes five
+// system calls.
+func openFile(path string) (*os.File, error) {
+	fd, err := syscall.Open(path, syscall.O_RDONLY|syscall.O_CLOEXEC, 0)
+	if err != nil {
+		return os.Open(path) // repeats an interrupted call, or returns the usual error
+	}
+	return os.NewFile(uintptr(fd), path), nil
+}
 
 // look returns the stamp and the kind of a path. It calls the system directly: os.Stat takes half
 // as long again, and there may be ten thousand files.

@@ -4,6 +4,8 @@ package inputs
 
 import "os"
 
+func openFile(path string) (*os.File, error) { return os.Open(path) }
+
 // look returns the stamp and the kind of a path. It knows no inode here, so that every content is
 // read each time.
 func look(path string) (stamp, state, error) {

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/providers/internal/activity"
 )
 
 const (
@@ -49,6 +50,8 @@ func Run(ctx context.Context, c model.Command) (model.Exit, error) {
 	if err := awaitCancellation(ctx); err != nil {
 		return model.Exit{}, err
 	}
+	activity.Begin()
+	defer activity.End()
 	defaultSignals()
 	wake, err := newWaker(ctx)
 	if err != nil {

@@ -252,7 +252,7 @@ func (c *command) warnOfMistakes(b *model.Body) {
 	c.warnOfCommands(b)
 	c.warnOfReboot(b)
 	checkShell(b)
-	for _, property := range []string{"creates", "cwd", "path", "inputs"} {
+	for _, property := range []string{"creates", "cwd", "path", "inputs", "generates"} {
 		for _, v := range b.Each(property) {
 			warnOfExpansion(b, property, v)
 		}
@@ -334,7 +334,7 @@ func warnOfExpansion(b *model.Body, property string, v model.Value) {
 		b.WarnAt(v.Pos, property, "~ is not expanded here", "write the home directory out")
 	case hasVariable(written):
 		b.WarnAt(v.Pos, property, "$ is not expanded here", "write ${env.NAME}") // the text may be a secret
-	case hasGlob(written) && property != "inputs" && (property != "environment" || filepath.IsAbs(v.Text)):
+	case hasGlob(written) && property != "inputs" && property != "generates" && (property != "environment" || filepath.IsAbs(v.Text)):
 		b.WarnAt(v.Pos, property, fmt.Sprintf("%q is not expanded here: it is taken as it stands", v.Text), "write the names out")
 	}
 }

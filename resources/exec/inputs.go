@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/fileset"
 )
 
 // Inputs are the functions that find the input files of commands.
@@ -34,6 +35,11 @@ type InputQuery struct {
 	Patterns []string // paths and patterns
 	Except   []string // absolute paths that no pattern matches
 	Key      []byte   // of the sums; nil for no sums
+
+	Exclude    fileset.Exclusions // files and directories that no pattern matches
+	Outputs    fileset.Set        // the command's own outputs, which no pattern matches either
+	WithHidden []string           // the Patterns that match hidden files too
+	AreOutputs bool               // Patterns are from `generates`: they match as in a fileset.Set, and a path may be missing
 }
 
 // InputFiles are the input files of a command at one moment.
@@ -43,40 +49,44 @@ type InputFiles struct {
 	Changes   []string // the first files that differ, such as "main.c changed"
 	More      int      // how many further files differ
 	Unmatched []string // patterns without a file
-	Reread    bool     // the content of a file was read
+	Reread    bool     // the content of a file was read, or its stored stamp is outdated
 	Remember  func()   // makes these files the ones that later runs compare with
+
+	Hidden        string                   // a hidden file or directory that a pattern DIR/** leaves out, or ""
+	HiddenPattern string                   // a pattern that would include Hidden
+	ListPaths     func() []string          // returns the paths of all files
+	ListDiffering func() map[string]string // returns the digests of the files that are new or changed since Compared, by path
 }
 
 // inputs are the inputs of one command as declared.
 type inputs struct {
 	Inputs
-	ref      model.Ref // of the resource
-	patterns []string  // and paths
-	cwd      string    // "" when it is known only later
+	fileList
+	ref model.Ref // of the resource
+	cwd string    // "" when it is known only later
+
+	resolved      []fileset.Input // for each of patterns; the zero value if it needs an unknown cwd
+	outputs       fileList
+	isRelocatable bool
 }
 
 // decode reads the property inputs, and makes the command wait for the resources that
 // write these files.
 func (i *inputs) decode(b *model.Body, creates []string) {
-	refuseEmptyList(b, "inputs", "a path")
 	if b.Has("inputs") && b.Bool("refreshonly") {
 		b.Refuse("inputs", "a command with refreshonly runs only when refreshed, whatever its inputs are", "drop one of them")
 	}
-	for _, v := range b.Each("inputs") {
-		switch {
-		case v.Text == "":
-			b.RefuseAt(v.Pos, "inputs", "the path is empty", "")
-			continue
-		case strings.HasPrefix(v.Text, "!"):
-			b.RefuseAt(v.Pos, "inputs", fmt.Sprintf("%q excludes nothing: inputs has no exclusions", v.Text), "name only the files that count, or write ./! if the name begins with it")
-			continue
-		case i.IsPattern(v.Text) && !i.IsValid(v.Text):
-			b.RefuseAt(v.Pos, "inputs", fmt.Sprintf("%q is not a valid pattern", v.Text), `write \ before a character that stands for itself`)
-			continue
-		}
-		i.patterns = append(i.patterns, v.Text)
-		if path := i.absolute(v.Text); path != "" {
-			b.Reads = append(b.Reads, i.readPath(path))
+	i.fileList = i.decodeList(b, "inputs")
+	i.decodeOutputs(b)
+	i.resolved = make([]fileset.Input, len(i.patterns))
+	excluded := parsePatterns(i.cwd, i.excluded)
+	for n, text := range i.patterns {
+		if path := i.absolute(text); path != "" {
+			in := &i.resolved[n]
+			if in.Pattern = fileset.Parse(i.cwd, text); in.Rest != "" {
+				in.Exclude = excluded
+			}
+			b.Reads = append(b.Reads, i.readPath(path, in))
 		}
 	}
 	for _, path := range creates {
@@ -88,13 +98,15 @@ func (i *inputs) decode(b *model.Body, creates []string) {
 
 // readPath returns an input in the form that the loader compares with the paths that other
 // resources make.
-func (i *inputs) readPath(path string) model.ReadPath {
+func (i *inputs) readPath(path string, in *fileset.Input) model.ReadPath {
 	if !i.IsPattern(path) {
-		return model.ReadPath{Path: path, By: model.ByInputs}
+		return model.ReadPath{Path: path, By: model.ByInputs, Input: in}
 	}
 	return model.ReadPath{
-		Path: i.Base(path), By: model.ByInputs, Pattern: path,
-		Match: func(name string, below bool) bool { return i.Match(path, name, below) },
+		Path: i.Base(path), By: model.ByInputs, Pattern: path, Input: in,
+		Match: func(name string, below bool) bool {
+			return i.Match(path, name, below) && !in.Exclude.Cover(name, below)
+		},
 	}
 }
 
@@ -137,7 +149,7 @@ func (i *inputs) read(ctx context.Context, dir string, creates []string, texts f
 		return s, nil
 	}
 	key := i.Key(makeKey)
-	s.files, err = i.Find(ctx, InputQuery{ID: i.ref.String(), Dir: dir, Patterns: i.patterns, Except: creates, Key: key})
+	s.files, err = i.Find(ctx, i.newQuery(dir, creates, key))
 	if key != nil && err == nil {
 		d := texts(dir)
 		s.command, s.environment = sumTexts(key, d.command), sumTexts(key, d.environment)
@@ -172,31 +184,32 @@ func (s *inputState) warnChanged(before *inputState, err error) []string {
 	if err != nil || s.files.Sum == before.files.Sum {
 		return nil
 	}
-	changes := strings.Join(s.files.describe(before.files.Sum), ", ")
+	changes := strings.Join(s.files.describe("input", before.files.Sum), ", ")
 	return []string{"its inputs changed while it ran (" + changes + "): it will run again"}
 }
 
 // due returns why the command has to run, "" when everything is as it was at its last
 // success.
 func (i *inputs) due(now *inputState, ask model.Ask) string {
-	sums, changedMeanwhile := strings.CutPrefix(ask.LastState, changedMark)
+	state, _ := splitState(ask.LastState)
+	sums, changedMeanwhile := strings.CutPrefix(state, changedMark)
 	last := strings.Fields(sums)
 	switch {
 	case !i.HasState:
 		return "without state, inputs count as changed"
 	case len(last) == 3 && now.files.Sum != "":
 	case now.files.Compared != "" && len(now.files.Changes) > 0: // the last attempt failed
-		return strings.Join(now.files.describe(now.files.Compared), ", ")
+		return strings.Join(now.files.describe("input", now.files.Compared), ", ")
 	default:
 		return "no earlier success is recorded"
 	}
 	var changes []string
 	if last[0] != now.files.Sum {
-		changes = now.files.describe(last[0])
+		changes = now.files.describe("input", last[0])
 	} else if changedMeanwhile {
 		changes = []string{"its inputs changed during its last run"}
-	} else if ask.RemembersState && now.files.Reread {
-		now.files.Remember() // so that the next run need not read them again
+	} else {
+		now.files.updateStamps(&ask)
 	}
 	if last[1] != now.command {
 		changes = append(changes, "the command or its directory changed")
@@ -208,13 +221,13 @@ func (i *inputs) due(now *inputState, ask model.Ask) string {
 }
 
 // describe names the files that have changed since the success with this sum.
-func (f *InputFiles) describe(last string) []string {
+func (f *InputFiles) describe(noun, last string) []string {
 	if f.Compared != last || len(f.Changes) == 0 {
-		return []string{"its inputs changed"} // which of them is not remembered
+		return []string{"its " + noun + "s changed"} // which of them is not remembered
 	}
 	changes := make([]string, len(f.Changes))
 	for i, change := range f.Changes {
-		changes[i] = "input " + change
+		changes[i] = noun + " " + change
 	}
 	if f.More > 0 {
 		changes[len(changes)-1] += fmt.Sprintf(" and %d more", f.More)

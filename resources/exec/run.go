@@ -48,14 +48,10 @@ func (c *command) decide(ctx context.Context, ask model.Ask) (model.Decision, er
 		guards.Commands[i].Command = c.show(&c.guardTexts[i])
 	}
 	guards.Exists = exists
-	var inputSum string
+	var files *fileCheck
 	if len(c.inputs.patterns) > 0 {
-		ask, creates := ask, guards.Creates // copies, so that only a command with inputs has them on the heap
-		guards.ReadInputs = func(ctx context.Context) (string, []string, error) {
-			now, err := c.inputs.read(ctx, dir, creates, c.relevantTexts, false)
-			inputSum = now.files.Sum
-			return c.inputs.due(&now, ask), now.warnings(ask), err
-		}
+		files = &fileCheck{command: c, ask: ask, dir: dir, creates: guards.Creates}
+		guards.ReadInputs = files.read
 	}
 	guards.RunGuard = func(ctx context.Context, g model.Guard) (int, error) { return c.runGuard(ctx, who, g) }
 	d, err := guards.Decide(ctx, ask)
@@ -63,9 +59,7 @@ func (c *command) decide(ctx context.Context, ask model.Ask) (model.Decision, er
 		return d, c.redactError(adviseShell(d.Guards, err))
 	}
 	d.Notes = append(d.Notes, noteBrokenPipes(d.Guards)...)
-	if d.Act && !ask.Early {
-		d.InputSum = inputSum
-	}
+	files.complete(&d)
 	switch {
 	case !d.Act:
 	case accountErr != nil:
@@ -187,6 +181,9 @@ func (c *command) Run(ctx context.Context, stage model.Stage) (model.Effect, err
 	if err != nil {
 		return model.Effect{}, err
 	}
+	lastInputs, _ := splitState(stage.LastState)
+	isRepair := lastInputs == read.text() && !stage.Refreshed && len(absent) == 0
+	outputs := c.inputs.beginBuild(ctx, cmd.Dir, stage.LastState, isRepair)
 	cmd.Started = stage.Started
 	c.connectOutput(&cmd, stage)
 	exit, err := c.startOwn(ctx, cmd)
@@ -198,7 +195,7 @@ func (c *command) Run(ctx context.Context, stage model.Stage) (model.Effect, err
 	if exit.Began && exit.Signal == "" && err == nil {
 		effect.Exit = &exit.Code
 	}
-	if err = c.verdict(exit, err); err != nil {
+	if err = outputs.verify(ctx, &effect, c.verdict(exit, err)); err != nil {
 		if len(absent) > 0 && len(listMissing(creates)) == 0 {
 			effect.Appeared = absent[0]
 		}
@@ -213,6 +210,7 @@ func (c *command) Run(ctx context.Context, stage model.Stage) (model.Effect, err
 			effect.LastState = changedMark + effect.LastState
 		}
 		effect.Warnings = append(effect.Warnings, now.warnChanged(&read, err)...)
+		outputs.record(&effect)
 	}
 	if c.log != "true" {
 		effect.Output, effect.Truncated = "", false
@@ -246,7 +244,7 @@ func (c *command) relevantTexts(dir string) declared {
 	if c.umask != nil {
 		umask = strconv.Itoa(*c.umask)
 	}
-	texts := []string{strconv.FormatBool(c.shell), strconv.FormatBool(c.stdin != nil), string(c.stdin), c.settled(dir), c.user, c.group, umask}
+	texts := []string{strconv.FormatBool(c.shell), strconv.FormatBool(c.stdin != nil), string(c.stdin), c.identifyDir(dir), c.user, c.group, umask}
 	pairs := make([]string, len(c.env))
 	for i, p := range c.env {
 		pairs[i] = p.key + "=" + p.value
@@ -313,10 +311,11 @@ func (c *command) About() model.About {
 		Quiet:     c.log == "false",
 		Creates:   len(c.guards.Creates) > 0,
 		Check:     check,
-		MayChange: len(c.unchanged) > 0 && !check,
+		MayChange: (len(c.unchanged) > 0 || c.inputs.hasOutputs()) && !check,
 		Reboots:   c.reboots,
 		Journaled: true, // so that a later run finds its process
 	}
+	about.KeepsState = c.inputs.hasOutputs()
 	about.Surroundings = c.surroundings
 	about.Unconditional = len(c.guards.Commands)+len(c.guards.Creates)+len(c.inputs.patterns) == 0
 	if !slices.Equal(c.returns, []int{0}) { // the reader knows that 0 means success

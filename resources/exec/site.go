@@ -32,7 +32,11 @@ func (c *command) settled(dir string) string {
 // start runs the command or one of its guards.
 func (c *command) start(ctx context.Context, cmd model.Command) (model.Exit, error) {
 	if c.w.Site != nil {
-		lent, done, err := c.w.Site.Lend(cmd, c.inputs.patterns)
+		inputs, err := c.inputs.listLent(ctx, &cmd)
+		if err != nil {
+			return model.Exit{}, err
+		}
+		lent, done, err := c.w.Site.Lend(cmd, inputs)
 		if err != nil {
 			return model.Exit{}, err
 		}

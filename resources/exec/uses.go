@@ -8,7 +8,7 @@ import (
 )
 
 // listUses returns the paths that pruning must keep for a command: its working directory, its program, and the paths that
-// `creates` and `unless` test for.
+// `creates`, `generates` and `unless` test for.
 func (c *command) listUses(b *model.Body) (paths []string) {
 	add := func(name string) {
 		if name = c.inputs.absolute(name); name != "" {
@@ -23,6 +23,9 @@ func (c *command) listUses(b *model.Body) (paths []string) {
 	}
 	for _, name := range c.guards.Creates {
 		add(name)
+	}
+	for _, p := range parsePatterns(c.cwd, c.inputs.outputs.patterns) {
+		add(p.Base)
 	}
 	for _, g := range c.guards.Commands {
 		if g.Property != "unless" || !strings.Contains(g.Command, " -") {

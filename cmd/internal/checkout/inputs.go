@@ -13,28 +13,43 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/git"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/fileset"
 	"github.com/settle-cm/settle/providers/inputs"
 )
 
 // InputSums are digests of the names and contents of the files that one path or pattern under `inputs` matches.
+// Excluded files and the files under `generates` of any command do not count.
 type InputSums struct {
 	Committed string `json:"committed"` // the files in HEAD
 	Tracked   string `json:"tracked"`   // the tracked files, with their uncommitted edits
 	Present   string `json:"present"`   // like Tracked, plus the untracked files that git does not ignore
 }
 
-// ListInputs returns the paths and patterns under `inputs` of r. They are relative to the directory of m, so that they are
-// the same in every checkout.
-func ListInputs(m *model.Manifest, r *model.Resource) (patterns []string) {
+// ListInputs returns the paths and patterns under `inputs` of r, each with its exclusions. They are relative to the
+// directory of m, so that they are the same in every checkout.
+func ListInputs(m *model.Manifest, r *model.Resource) (names []string) {
 	for _, read := range r.Footprint.Reads {
-		if read.By != model.ByInputs {
-			continue
-		}
-		if pattern, err := filepath.Rel(m.Dir, cmp.Or(read.Pattern, read.Path)); err == nil {
-			patterns = append(patterns, pattern)
+		if _, name := nameInput(m, read); name != "" {
+			names = append(names, name)
 		}
 	}
-	return patterns
+	return names
+}
+
+// nameInput returns the relative pattern of read, and its name in ListInputs. Both are "" if read is not an input.
+func nameInput(m *model.Manifest, read model.ReadPath) (pattern, name string) {
+	pattern, err := filepath.Rel(m.Dir, cmp.Or(read.Pattern, read.Path))
+	if err != nil || read.By != model.ByInputs {
+		return "", ""
+	}
+	words := []string{pattern}
+	if read.Input != nil {
+		for _, p := range read.Input.Exclude {
+			excluded, _ := filepath.Rel(m.Dir, p.String()) // both are absolute
+			words = append(words, "!"+excluded)
+		}
+	}
+	return pattern, strings.Join(words, " ")
 }
 
 // SumInputs returns the digests for each result of ListInputs that is inside the checkout. dir is the directory of m on
@@ -61,21 +76,30 @@ func SumInputs(ctx context.Context, m *model.Manifest, dir string) map[string]In
 
 // inputPattern is a path or pattern under `inputs`. base is its part without wildcards, relative to the top of the
 // checkout. rest is "" for a path.
-type inputPattern struct{ base, rest string }
+type inputPattern struct {
+	base, rest   string
+	declaredBase string         // base as an absolute path of the manifest, with its symlinks
+	input        *fileset.Input // may be nil
+}
 
 // locateInputs maps the results of ListInputs to their places in the checkout at top. It resolves symlinks before the
 // first wildcard, as reading the inputs does.
 func locateInputs(m *model.Manifest, dir, top string) map[string]inputPattern {
 	patterns := map[string]inputPattern{}
 	for n := range m.Resources {
-		for _, written := range ListInputs(m, &m.Resources[n]) {
+		for _, read := range m.Resources[n].Footprint.Reads {
+			written, name := nameInput(m, read)
+			_, isKnown := patterns[name]
+			if name == "" || isKnown && m.Resources[n].Off != "" { // the loader does not complete the inputs of a disabled command
+				continue
+			}
 			base, rest := written, ""
 			if at := strings.IndexAny(written, `*?[{\`); at >= 0 {
 				base, _ = path.Split(written[:at])
 				rest = written[len(base):]
 			}
 			if inside, err := filepath.Rel(top, git.Resolve(filepath.Join(dir, base))); err == nil && filepath.IsLocal(inside) {
-				patterns[written] = inputPattern{inside, rest}
+				patterns[name] = inputPattern{inside, rest, filepath.Join(m.Dir, base), read.Input}
 			}
 		}
 	}
@@ -88,13 +112,16 @@ func (p inputPattern) matches(f *file) bool {
 		return true
 	}
 	if p.rest == "" {
-		return f.name == p.base
+		return f.name == p.base && p.input.IsSource(p.declaredBase)
 	}
 	below, isBelow := strings.CutPrefix(f.name, p.base+"/")
 	if !isBelow && p.base != "." {
 		return false
 	}
-	return below == p.rest || inputs.Match(p.rest, below, f.isSubmodule) && !p.skipsHidden(below)
+	if below != p.rest && (!inputs.Match(p.rest, below, f.isSubmodule) || p.skipsHidden(below)) {
+		return false
+	}
+	return p.input.IsSource(path.Join(p.declaredBase, below))
 }
 
 // skipsHidden reports whether name has a hidden element that only a leading wildcard of p matches. As in a shell, such a file is skipped.

@@ -3,4 +3,3 @@ resources:
       - build:
           cmds: go build -o app .
           sources: ["*.go"]
-          generates: app

@@ -151,13 +151,14 @@ func (i *inspector) peek(path string) []byte {
 }
 
 // findInputs records the project files that resources and health checks read, including the `inputs` of commands.
+// It omits generated inputs, which would replace the files that the host has built.
 func (i *inspector) findInputs(inputs []model.ReadPath) {
 	for _, read := range inputs {
-		if path, isLocal := Local(read.Path); isLocal && read.Pattern == "" {
+		if path, isLocal := Local(read.Path); isLocal && read.Pattern == "" && read.Input.IsSource(read.Path) {
 			i.Named = append(i.Named, path)
 		} else if pattern, isLocal := Local(read.Pattern); isLocal {
 			matches, _ := doublestar.FilepathGlob(pattern, doublestar.WithNoHidden(), doublestar.WithNoFollow(), doublestar.WithFilesOnly()) // the host reports a bad pattern
-			i.Named = append(i.Named, matches...)
+			i.Named = append(i.Named, slices.DeleteFunc(matches, func(name string) bool { return !read.Input.IsSource(elsewhere + name) })...)
 		}
 	}
 	if i.Manifest == nil {

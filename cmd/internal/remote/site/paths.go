@@ -52,6 +52,11 @@ func (p *Paths) note(b *model.Body) {
 	for _, claim := range b.Claims {
 		p.Managed = append(p.Managed, claim.Path)
 	}
+	if outputs := b.Footprint.Generates; outputs != nil {
+		for _, pattern := range outputs.Include {
+			p.Managed = append(p.Managed, pattern.Base)
+		}
+	}
 	p.Managed = append(append(p.Managed, b.Makes...), b.Occupied.Path)
 }
 

@@ -1,12 +1,14 @@
 package undo
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 
 	"github.com/settle-cm/settle/cmd/internal/checkout"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
+	"github.com/settle-cm/settle/model/fileset"
 )
 
 // In a pipeline of commands, the fix for a bad release is an edit of the code, and the manifest stays the same. So a hold
@@ -91,6 +93,12 @@ func (h *Hold) listProducers(whole *model.Manifest) (producers []*model.Resource
 func readsOutput(r *model.Resource, e model.Edge, dependency *model.Resource) bool {
 	if e.By == model.ByInputs || e.By == model.BySource {
 		return true
+	}
+	for _, read := range r.Footprint.Reads {
+		in := cmp.Or(read.Input, &fileset.Input{Pattern: fileset.Pattern{Base: read.Path}})
+		if dependency.Footprint.Generates.MayOverlap(in) {
+			return true
+		}
 	}
 	if dependency.Footprint.Creates == nil {
 		return false

@@ -1,0 +1,98 @@
+package resolve
+
+import (
+	"slices"
+	"sort"
+	"strings"
+
+	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/fileset"
+)
+
+// output is one path or pattern under `generates`.
+type output struct {
+	fileset.Pattern
+	set      fileset.Set // the pattern with the exclusions of its list
+	prefix   string      // see literalPrefix
+	resource int
+	isOff    bool
+}
+
+// outputIndex finds the outputs that may overlap with a pattern. Two patterns can overlap only if the literal prefix of
+// one begins with the other's, so a search does not visit unrelated outputs.
+type outputIndex struct {
+	sorted   []*output // by prefix
+	byPrefix map[string][]*output
+	found    map[fileset.Pattern][]*output // the results of listOverlapping, because many commands may share a pattern
+	cost     int                           // of all comparisons so far
+}
+
+func newOutputIndex(resources []model.Resource) *outputIndex {
+	x := &outputIndex{byPrefix: map[string][]*output{}, found: map[fileset.Pattern][]*output{}}
+	for n := range resources {
+		set := resources[n].Footprint.Generates
+		if set == nil {
+			continue
+		}
+		for i, p := range set.Include {
+			o := &output{p, fileset.Set{Include: set.Include[i : i+1], Exclude: set.Exclude}, literalPrefix(p), n, resources[n].Off != ""}
+			if len(o.prefix) <= entry.MaxPath {
+				x.sorted = append(x.sorted, o)
+				x.byPrefix[o.prefix] = append(x.byPrefix[o.prefix], o)
+			}
+		}
+	}
+	slices.SortStableFunc(x.sorted, func(a, b *output) int { return strings.Compare(a.prefix, b.prefix) })
+	return x
+}
+
+// literalPrefix returns the part of p before its first wildcard. A plain path gets a final slash.
+func literalPrefix(p fileset.Pattern) string {
+	return strings.TrimSuffix(p.Base, "/") + "/" + p.Rest[:max(0, strings.IndexAny(p.Rest, `*?[{\`))]
+}
+
+func (x *outputIndex) isExhausted() bool { return x.cost > entry.MaxMatches }
+
+// spend adds the cost of comparing two patterns a number of times, and reports whether it is within the limit.
+func (x *outputIndex) spend(a, b fileset.Pattern, times int) bool {
+	const usual = 16 // bytes of a glob
+	x.cost += times * (1 + len(a.Rest)/usual) * (1 + len(b.Rest)/usual)
+	return !x.isExhausted()
+}
+
+// listRead returns the outputs that may contain a file of in.
+func (x *outputIndex) listRead(in *fileset.Input) (outputs []*output) {
+	for _, o := range x.listOverlapping(in.Pattern) {
+		if x.spend(o.Pattern, in.Pattern, 2+len(in.Exclude)+len(o.set.Exclude)) && o.set.MayOverlap(in) {
+			outputs = append(outputs, o)
+		}
+	}
+	return outputs
+}
+
+// listOverlapping is like listRead, but ignores all exclusions.
+func (x *outputIndex) listOverlapping(p fileset.Pattern) []*output {
+	outputs, isKnown := x.found[p]
+	if isKnown {
+		return outputs
+	}
+	add := func(o *output) {
+		whole := fileset.Set{Include: o.set.Include}
+		if x.spend(o.Pattern, p, 1) && whole.MayOverlap(&fileset.Input{Pattern: p}) {
+			outputs = append(outputs, o)
+		}
+	}
+	prefix := literalPrefix(p)
+	for end := range min(len(prefix), entry.MaxPath) {
+		for _, o := range x.byPrefix[prefix[:end]] {
+			add(o)
+		}
+	}
+	at := sort.Search(len(x.sorted), func(i int) bool { return x.sorted[i].prefix >= prefix })
+	for ; at < len(x.sorted) && strings.HasPrefix(x.sorted[at].prefix, prefix); at++ {
+		add(x.sorted[at])
+	}
+	x.found[p] = outputs
+	return outputs
+}

@@ -1,0 +1,127 @@
+package resolve
+
+import (
+	"slices"
+
+	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/disk"
+	"github.com/settle-cm/settle/model/fileset"
+)
+
+// The ranks of a dependency on a command with `generates`. Wide patterns such as **/*.go may overlap with any directory,
+// and so cause cycles. Adding the ranks in this order drops only the least likely dependencies of a cycle.
+const (
+	rankNamed   = iota // the reader starts in the output, or matches its exact path
+	rankEarlier        // the patterns may overlap, and the command comes first in the manifest
+	rankLater
+	ranks
+)
+
+// outputEdges are dependencies, by rank and kind.
+type outputEdges [ranks]map[model.EdgeKind][][2]int
+
+// addOutputs makes a resource wait for every command that may generate one of the files that it reads. It completes each
+// fileset.Input, and warns of commands that may generate the same file.
+func addOutputs(in entry.Entries, links *declaredLinks, sink *entry.Sink) {
+	index := newOutputIndex(in.Resources)
+	if len(index.sorted) == 0 {
+		return
+	}
+	var edges outputEdges
+	for _, r := range listReaders(in) {
+		for _, base := range links.trace(r.Input.Base) {
+			traced := &fileset.Input{Pattern: fileset.Pattern{Base: base, Rest: r.Input.Rest}, Exclude: r.Input.Exclude}
+			for _, o := range index.listRead(traced) {
+				o.describeInput(r, traced.Pattern)
+				if o.resource != r.Resource && !o.isOff {
+					edges.add(r, o, traced.Pattern)
+				}
+			}
+		}
+		if index.isExhausted() {
+			refuseReads(in, r.Resource, sink)
+			return
+		}
+	}
+	for _, byKind := range edges {
+		for _, by := range []model.EdgeKind{model.ByObject, model.BySource, model.ByInputs} {
+			joinImplied(in.Resources, byKind[by], by)
+		}
+	}
+	warnOfSharedOutputs(in, index, sink)
+}
+
+// listReaders returns the paths and directory trees that resources read, each with an Input.
+func listReaders(in entry.Entries) []entry.ReadPath {
+	readers := slices.Clone(in.Reads)
+	for n := range readers {
+		if r := &readers[n]; r.Input == nil {
+			r.Input = &fileset.Input{Pattern: fileset.Pattern{Base: r.Path}}
+		}
+	}
+	for _, tree := range in.Trees {
+		all := &fileset.Input{Pattern: fileset.Pattern{Base: tree.Path, Rest: "**"}}
+		readers = append(readers, entry.ReadPath{Resource: tree.Resource, ReadPath: model.ReadPath{By: model.BySource, Input: all}})
+	}
+	return slices.DeleteFunc(readers, func(r entry.ReadPath) bool { return len(r.Input.Base) > entry.MaxPath })
+}
+
+// describeInput records in the reader's Input that o may match it. A disabled command still makes hidden files match, so
+// that its `when` does not change the digest of the reader's inputs.
+func (o *output) describeInput(r entry.ReadPath, read fileset.Pattern) {
+	if !o.isOff {
+		r.Input.Generated = append(r.Input.Generated, &o.set)
+	}
+	if tree, isTree := o.Tree(); isTree && o.resource != r.Resource {
+		r.Input.IsGenerated = r.Input.IsGenerated || fileset.Exclusions{tree}.CoverPattern(read)
+	}
+}
+
+// add adds a dependency at each rank that applies, so that the manifest's order also decides a cycle within rankNamed.
+func (e *outputEdges) add(r entry.ReadPath, o *output, read fileset.Pattern) {
+	put := func(rank int) {
+		e[rank] = entry.Put(e[rank], r.By, append(e[rank][r.By], [2]int{r.Resource, o.resource}))
+	}
+	if disk.IsWithin(read.Base, o.Base) || o.Rest == "" && o.MayOverlap(read) {
+		put(rankNamed)
+	}
+	if o.resource < r.Resource {
+		put(rankEarlier)
+	} else {
+		put(rankLater)
+	}
+}
+
+// warnOfSharedOutputs warns once of each command that may generate a file of an earlier command.
+func warnOfSharedOutputs(in entry.Entries, index *outputIndex, sink *entry.Sink) {
+	isWarned := map[int]bool{}
+	for _, o := range index.sorted {
+		if o.isOff || isWarned[o.resource] || index.isExhausted() {
+			continue
+		}
+		others := index.listRead(&fileset.Input{Pattern: o.Pattern, Exclude: o.set.Exclude})
+		at := slices.IndexFunc(others, func(other *output) bool {
+			return other.resource < o.resource && !other.isOff && other.MayOverlap(o.Pattern)
+		})
+		if at < 0 {
+			continue
+		}
+		isWarned[o.resource] = true
+		r, subject := &in.Resources[o.resource], entry.Subject{ID: in.IDs[o.resource], Property: "generates"}
+		message := in.IDs[others[at].resource] + " may generate the same files, so each can make the other run again"
+		sink.WarnValue(subject.Problem(r.Pos, message, "name separate files, or exclude the other command's pattern with !"), r.Values)
+	}
+}
+
+// listOutputBases returns the paths and directories in which enabled commands generate files.
+func listOutputBases(resources []model.Resource) (bases []entry.PathOf) {
+	for n := range resources {
+		if r := &resources[n]; r.Footprint.Generates != nil && r.Off == "" {
+			for _, p := range r.Footprint.Generates.Include {
+				bases = append(bases, entry.PathOf{Resource: n, Path: p.Base})
+			}
+		}
+	}
+	return bases
+}

@@ -1,0 +1,152 @@
+package inputs
+
+import (
+	"context"
+	"fmt"
+	"io/fs"
+	"sync"
+	"time"
+
+	"github.com/settle-cm/settle/providers/internal/activity"
+)
+
+// cache saves work between the queries of one run, in two ways. While nothing can have changed, queries share a view and
+// do not access the disk again. After that, a file's digest is reused if its stamp is the same.
+type cache struct {
+	mu      sync.Mutex
+	sharers int                              // calls of Share that have not been stopped
+	shared  *view                            // nil if there is no valid view
+	views   int                              // the id of the newest view
+	files   map[string]map[string]cachedFile // by Query.Key, then by absolute path
+}
+
+// cachedFile is the latest result of reading a file.
+type cachedFile struct {
+	view  int // the id of the view that has read it
+	state state
+	stamp stamp
+	sum   [sumLen]byte
+}
+
+// view is what has been read from the disk during a period in which settle changed nothing.
+type view struct {
+	id       int
+	activity uint64 // activity.Count at its start
+
+	mu    sync.Mutex               // held during a scan, so that parallel queries do not repeat it
+	dirs  map[string][]fs.DirEntry // by absolute path
+	scans map[string]*scan         // by query, without its ID
+}
+
+// scan is the immutable result of a query.
+type scan struct {
+	list
+	unmatched []string
+	hidden    hiddenEntry
+	reread    bool          // the stored list was not enough to compute the sum
+	encode    func() string // returns encodeList of the list
+}
+
+// Share lets queries reuse each other's results until stop is called. A child process discards the results. The caller
+// must wrap all other work that may change files in Pause.
+func (m *Memory) Share() (stop func()) {
+	add := func(n int) {
+		m.cache.mu.Lock()
+		defer m.cache.mu.Unlock()
+		m.cache.sharers += n
+		m.cache.shared = nil
+	}
+	add(1)
+	return func() { add(-1) }
+}
+
+// Pause discards the shared results, and makes every query read the disk until resume is called.
+func (*Memory) Pause() (resume func()) {
+	activity.Begin()
+	return activity.End
+}
+
+// openView returns the shared view if it is still valid, and otherwise a new view.
+func (c *cache) openView() *view {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	count, isIdle := activity.Count()
+	if c.shared != nil && c.shared.activity == count {
+		return c.shared
+	}
+	c.views++
+	v := &view{id: c.views, activity: count, dirs: map[string][]fs.DirEntry{}, scans: map[string]*scan{}}
+	c.shared = nil
+	if isIdle && c.sharers > 0 {
+		c.shared = v
+	}
+	return v
+}
+
+// scan lists and hashes the files of q. last returns the files of the command's last success.
+func (c *cache) scan(ctx context.Context, q Query, last func() list) (*scan, error) {
+	v := c.openView()
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	q.dropUnrelated()
+	key := fmt.Sprintf("%q %t", []any{q.Dir, q.Patterns, q.Except, q.Key, q.Exclude, q.Outputs, q.WithHidden}, q.AreOutputs)
+	if s := v.scans[key]; s != nil {
+		return s, nil
+	}
+	now := time.Now() // before any file is looked at: see stamp.settled
+	w := walker{Query: q, dirs: v.dirs}
+	files, unmatched, err := w.listFiles(len(last().files))
+	if err != nil {
+		return nil, err
+	}
+	s := &scan{unmatched: unmatched, hidden: w.findLeftOut(files)}
+	c.fill(&q, files, v)
+	if s.reread, err = readFiles(ctx, q, files, last().files, now); err != nil {
+		return nil, err
+	}
+	c.store(&q, files, v)
+	if s.files, err = dropGone(files); err != nil {
+		return nil, err
+	}
+	if q.Key != nil {
+		s.sum = sumList(q.Key, s.files)
+	}
+	s.encode = sync.OnceValue(func() string { return encodeList(s.list) })
+	v.scans[key] = s
+	return s, nil
+}
+
+// fill copies the cached stamps and digests into files.
+func (c *cache) fill(q *Query, files []file, v *view) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	cached := c.files[string(q.Key)]
+	if len(cached) == 0 {
+		return
+	}
+	for i := range files {
+		f := &files[i]
+		if known, ok := cached[absolute(q.Dir, f.path)]; ok {
+			*f = file{path: f.path, named: f.named, isCurrent: known.view == v.id, state: known.state, stamp: known.stamp, sum: known.sum}
+		}
+	}
+}
+
+// store caches the stamps and digests of files.
+func (c *cache) store(q *Query, files []file, v *view) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.files == nil {
+		c.files = map[string]map[string]cachedFile{}
+	}
+	cached := c.files[string(q.Key)]
+	if cached == nil {
+		cached = make(map[string]cachedFile, len(files))
+		c.files[string(q.Key)] = cached
+	}
+	for i := range files {
+		if f := &files[i]; !f.isCurrent {
+			cached[absolute(q.Dir, f.path)] = cachedFile{v.id, f.state, f.stamp, f.sum}
+		}
+	}
+}

@@ -1,0 +1,35 @@
+package inputs
+
+// outputsSuffix follows the id of a command in the key of its stored outputs. No id contains a zero byte.
+const outputsSuffix = "\x00generates"
+
+// listKey returns the key under which the files of q are stored.
+func (q *Query) listKey() string {
+	if q.AreOutputs {
+		return q.ID + outputsSuffix
+	}
+	return q.ID
+}
+
+// noun returns what errors call a file of q.
+func (q *Query) noun() string {
+	if q.AreOutputs {
+		return "output"
+	}
+	return "input"
+}
+
+// listDiffering returns the digests of the files that are new or changed since last, by path. Both lists are sorted.
+func listDiffering(last, now []file) map[string]string {
+	digests := map[string]string{}
+	for i := range now {
+		f := &now[i]
+		for len(last) > 0 && last[0].path < f.path {
+			last = last[1:]
+		}
+		if len(last) == 0 || last[0].path != f.path || last[0].sum != f.sum {
+			digests[f.path] = string(f.sum[:])
+		}
+	}
+	return digests
+}

@@ -1,0 +1,203 @@
+package exec
+
+import (
+	"context"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// A command with `generates` appends a digest of its outputs to the three digests in its LastState. That state outlasts a
+// kill (About.KeepsState) and some failures, so that a retry still recognises a damaged output. Ask.Unfinished then shows
+// that the state is not from the latest attempt.
+
+var generatesProperty = model.Property{
+	Name: "generates", Kind: model.Lines,
+	Meaning: "files that the command writes, as paths and patterns: it also runs when they differ from its last success. It needs inputs",
+	More: `Patterns are written as under inputs, but they match hidden files too, and a directory stands for all files in it. settle compares names and contents, and stores no copies. Resources that read these files wait for the command.
+
+The command fails if an item matches no file afterwards. It also fails if it runs only because outputs differ, and leaves one of these as it found it.
+
+If the outputs are the same before the command, after it and at its last success, it counts as unchanged, and refreshes no subscriber.`,
+	Example: `[dist, "!dist/cache"]`,
+}
+
+var relocatableProperty = model.Property{
+	Name: "relocatable", Kind: model.Bool, Default: "true with generates, else false",
+	Meaning: "a command with inputs does not run again merely because the project is in another directory",
+	More: `Set it on a single command that leaves nothing in the checkout, such as a linter or an upload. Do not set it under defaults: a step that installs into the checkout has to run again in a new one.
+
+The manifest needs a name, so that both directories have the same state. An absolute path in cwd, inputs or the command still counts. Changing this property runs the command once more.`,
+	Example: "true",
+}
+
+// decodeOutputs reads `generates` and `relocatable`.
+func (i *inputs) decodeOutputs(b *model.Body) {
+	if !b.Has("inputs") && !slices.Contains(b.Unknown, "inputs") {
+		if b.Has("generates") {
+			b.Refuse("generates", "generates needs inputs", "add the files that the command reads as inputs, or write creates")
+		}
+		if v := b.Values["relocatable"]; v.Bool && !v.Default {
+			b.Refuse("relocatable", "relocatable needs inputs", "add inputs, or leave relocatable out")
+		}
+	}
+	i.isRelocatable = isRelocatable(b)
+	i.outputs = i.decodeList(b, "generates")
+	if !i.hasOutputs() {
+		return
+	}
+	set := i.outputs.resolve(i.cwd)
+	b.Footprint.Generates = &set
+	for _, p := range set.Include {
+		if set.Contains(p.Base, true) {
+			b.Makes = append(b.Makes, p.Base)
+		}
+	}
+}
+
+// isRelocatable reports whether the command's directory counts relative to the manifest.
+func isRelocatable(b *model.Body) bool {
+	followsManifest := !b.CCM && b.Text("user") == ""
+	if b.Has("cwd") {
+		followsManifest = !filepath.IsAbs(b.Text("cwd"))
+	}
+	if b.Has("relocatable") {
+		return followsManifest && b.Bool("relocatable")
+	}
+	return followsManifest && b.Has("generates")
+}
+
+// identifyDir returns the working directory as the digest of the command includes it.
+func (c *command) identifyDir(dir string) string {
+	if c.inputs.isRelocatable {
+		if relative, err := filepath.Rel(c.base.Dir, dir); err == nil {
+			return relative
+		}
+	}
+	return c.settled(dir)
+}
+
+func (i *inputs) hasOutputs() bool { return len(i.outputs.patterns) > 0 }
+
+func (i *inputs) readOutputs(ctx context.Context, dir string) (InputFiles, error) {
+	return i.Find(ctx, InputQuery{
+		ID: i.ref.String(), Dir: dir, Key: i.Key(false),
+		Patterns: i.outputs.patterns, Exclude: parsePatterns(dir, i.outputs.excluded), AreOutputs: true,
+	})
+}
+
+// splitState splits a LastState into the result of inputState.text and the digest of the outputs, which may be "".
+func splitState(state string) (inputs, outputs string) {
+	if strings.Count(state, " ") != 3 {
+		return state, ""
+	}
+	at := strings.LastIndexByte(state, ' ')
+	return state[:at], state[at+1:]
+}
+
+// compareOutputs returns why a command with unchanged inputs has to run, or "".
+func (i *inputs) compareOutputs(ctx context.Context, dir string, ask *model.Ask) (string, error) {
+	now, err := i.readOutputs(ctx, dir)
+	_, last := splitState(ask.LastState)
+	hasNames := now.Compared == last && len(now.Changes) > 0
+	switch {
+	case err != nil:
+		return "", err
+	case last == "":
+		return "its outputs are not recorded yet", nil
+	case len(now.Unmatched) > 0 && !hasNames:
+		return "output " + now.Unmatched[0] + " is missing", nil
+	case now.Sum != last:
+		return strings.Join(now.describe("output", last), ", "), nil
+	case ask.Unfinished != "":
+		return "the command did not succeed in run " + ask.Unfinished, nil
+	}
+	now.updateStamps(ask)
+	return "", nil
+}
+
+// build is one attempt of a command with `generates`. The methods of a nil build do nothing.
+type build struct {
+	inputs        *inputs
+	dir           string
+	lastState     string
+	lastSum       string // the digest of the outputs in lastState
+	isRepair      bool   // the outputs are the only reason for the attempt
+	before, after InputFiles
+}
+
+// beginBuild reads the outputs before the command starts. It returns nil for a command without `generates`.
+func (i *inputs) beginBuild(ctx context.Context, dir, lastState string, isRepair bool) *build {
+	if !i.hasOutputs() {
+		return nil
+	}
+	b := &build{inputs: i, dir: dir, lastState: lastState, isRepair: isRepair}
+	_, b.lastSum = splitState(lastState)
+	b.before, _ = i.readOutputs(ctx, dir) // unreadable outputs count as different, and the command may replace them
+	return b
+}
+
+// verify reads the outputs after the command, and returns why the attempt has failed, or nil. failure is the command's own
+// error. If a damaged output may remain, verify keeps the previous state in effect.
+func (b *build) verify(ctx context.Context, effect *model.Effect, failure error) error {
+	if b == nil {
+		return failure
+	}
+	var err error
+	b.after, err = b.inputs.readOutputs(ctx, b.dir)
+	unrepaired := b.listUnrepaired()
+	if b.lastSum != "" && (err != nil || len(unrepaired) > 0) {
+		effect.LastState = b.lastState
+	}
+	switch {
+	case failure != nil:
+		return failure
+	case err != nil:
+		return err
+	case len(b.after.Unmatched) > 0:
+		return fmt.Errorf("it did not generate %s", model.ListPaths(b.after.Unmatched))
+	case b.isRepair && len(unrepaired) > 0:
+		effect.Notes = append(effect.Notes, "its outputs differ from its last success; delete them and apply again, "+
+			"or exclude the files that it does not write with ! under generates")
+		return fmt.Errorf("it did not restore %s", model.ListPaths(unrepaired))
+	}
+	return nil
+}
+
+// listUnrepaired returns the outputs that differ from the last success, and that the command has left as it found them.
+// A tool such as make takes a damaged file for up to date.
+func (b *build) listUnrepaired() (paths []string) {
+	if slices.Contains([]string{b.lastSum, b.before.Sum, b.after.Sum}, "") || b.before.Sum == b.lastSum {
+		return nil
+	}
+	if b.before.Compared == b.lastSum { // the list of files is only a cache, and may be missing
+		after := b.after.ListDiffering()
+		for name, digest := range b.before.ListDiffering() {
+			if after[name] == digest {
+				paths = append(paths, name)
+			}
+		}
+	}
+	if len(paths) == 0 && b.after.Sum == b.before.Sum {
+		return b.inputs.outputs.patterns
+	}
+	slices.Sort(paths)
+	return paths
+}
+
+// record adds the outputs to the effect of a success. Comparing only with the last success would lose a refresh: a
+// subscriber may have edited the outputs, and the command has then reverted that edit.
+func (b *build) record(effect *model.Effect) {
+	if b == nil || b.after.Sum == "" {
+		return
+	}
+	b.after.Remember()
+	effect.LastState += " " + b.after.Sum
+	if b.after.Sum == b.before.Sum && b.after.Sum == b.lastSum {
+		effect.Unchanged = true
+		effect.Reason = "it ran, and its outputs are the same"
+	}
+}
