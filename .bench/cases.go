@@ -62,6 +62,8 @@ func cases(quick bool) []benchCase {
 	list := []benchCase{
 		{"converged", "commands whose creates is there: nothing to do", []int{100, 1000, 10_000}, converged},
 		{"inputs", "commands whose two inputs are unchanged: nothing to do", []int{100, 1000}, unchangedInputs},
+		{"sources", "commands with Go's source tree as inputs, untouched: nothing to do", []int{3}, untouchedSources},
+		{"sources-fresh", "commands with Go's source tree as inputs, in a fresh checkout: nothing to do", []int{3}, freshSources},
 		{"files", "files that settle has created: nothing to do", size(1000, 10_000), convergedFiles},
 		{"new-files", "files that are missing: each is written and synced", size(100, 1000), newFiles},
 		{"files-plan", "files in a missing directory, planned", []int{size(100, 2500)[0], size(400, 10_000)[0]}, plannedFiles},

@@ -40,6 +40,7 @@ var known = []peer{
 		name: "go-task", program: "task", version: []string{"--version"}, file: "Taskfile.yml", text: taskfile, inputs: true,
 		argv: func(file string, jobs int) []string { return []string{"-t", file} },
 	},
+	{name: turborepo, program: "turbo", version: []string{"--version"}}, // only for sources.go
 	{
 		name: "puppet", program: "puppet", version: []string{"--version"}, file: "site.pp", text: puppetfile, slow: true,
 		argv: func(file string, _ int) []string {
@@ -87,7 +88,7 @@ func (l *lab) andPeers(list []program, name string, n int, nodes []node) ([]prog
 		jobs = n
 	}
 	for _, p := range l.peers {
-		if p.slow && (name != "converged" || n != 100) {
+		if p.text == nil || p.slow && (name != "converged" || n != 100) {
 			continue
 		}
 		file, err := l.write(p.name, name, n, p.file, p.text(nodes))
