@@ -21,6 +21,7 @@ func (w *Walk) putBack(ctx context.Context, n int, o *model.Result) {
 	}
 	w.crossNode.Lock()
 	defer w.crossNode.Unlock()
+	defer w.run.Project.InputFiles.Pause()()
 	var back []string
 	for _, earlier := range slices.Backward(w.Schedule.Manifest.Order) {
 		r := w.removalAt(earlier)
@@ -48,6 +49,7 @@ func (w *Walk) putBackNeeded(ctx context.Context, n int, o *model.Result) {
 	if !slices.ContainsFunc(w.removals, hasMadeRoom) {
 		return
 	}
+	defer w.run.Project.InputFiles.Pause()()
 	w.crossNode.Lock()
 	defer w.crossNode.Unlock()
 	for _, earlier := range slices.Backward(w.Schedule.Manifest.Order) {

@@ -92,6 +92,7 @@ func (t *turn) work(ctx context.Context, stage model.Stage) model.Result {
 	defer w.working.RUnlock()
 	resume := w.batches.pause()
 	defer resume()
+	defer w.run.Project.InputFiles.Pause()()
 	t.stage = stage
 
 	t.superviseChange(ctx)

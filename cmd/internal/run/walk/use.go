@@ -100,9 +100,22 @@ func (w *Walk) addDeclaredUses(u *uses) {
 			for _, name := range r.Footprint.Uses {
 				w.addUse(u, model.PathObject(name), r.ID())
 			}
+			w.addGeneratedUses(u, r)
 		}
 		if isLink(r) && !succeeded[r.ID()] { // the symlink still points to its previous target
 			w.addUse(u, model.PathObject(prune.FindOwnPath(r)), r.ID())
+		}
+	}
+}
+
+// addGeneratedUses adds the orphaned files that a pattern under `generates` of r matches.
+func (w *Walk) addGeneratedUses(u *uses, r *model.Resource) {
+	if r.Footprint.Generates == nil {
+		return
+	}
+	for _, l := range w.records.Leftovers {
+		if l.Kind == model.ObjectPath && r.Footprint.Generates.Contains(l.Name, false) {
+			w.addUse(u, model.PathObject(l.Name), r.ID())
 		}
 	}
 }

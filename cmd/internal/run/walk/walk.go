@@ -124,7 +124,9 @@ func (w *Walk) Run(ctx context.Context, stop error) (results []model.Result, err
 		_, isDone := plan.Done[id]
 		return !isDone && !plan.Later[id]
 	})
+	stopSharing := w.run.Project.InputFiles.Share()
 	w.Decisions, err = engine.Run(ctx, plan, opts)
+	stopSharing()
 	w.batches.end()
 	if err == nil && opts.FailFast && ctx.Err() == nil {
 		err = w.revokeAccessAfterStop(ctx, opts)
