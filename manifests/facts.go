@@ -165,7 +165,7 @@ func (l *loaded) noteEarlyFact(all []model.Resource, r *model.Resource) {
 		return
 	}
 	for _, e := range r.Upstream {
-		if on := &all[e.On]; on.Off == "" && on.Spec.About().Check {
+		if on := &all[e.On]; on.Off == "" && on.Spec.About().Check && !on.IsOpener() {
 			l.sink.Note(model.Problem{Pos: r.Pos, ID: r.ID(), Advice: model.Advice{
 				Message:    "its file is read before " + on.ID() + " runs, because that command has unchanged: true",
 				Suggestion: "give the fact late: true",

@@ -45,6 +45,7 @@ const (
 	CauseRemoved  CauseKind = "removed"  // the resource was deleted from the manifest
 
 	CauseSameOutcome CauseKind = "same_outcome" // with CauseUpstream: the end state is the same either way
+	CauseNotNeeded   CauseKind = "not_needed"   // an opener has found no work inside its CommandPair
 	CauseInterrupted CauseKind = "interrupted"  // settle received the signal in To
 	CauseNotFound    CauseKind = "not_found"    // the program in Object is in none of the directories in From
 )

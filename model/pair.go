@@ -6,6 +6,20 @@ type CommandPair struct {
 	// Inside has the ids of the resources that depend on the opener, also indirectly, but not on the closer. They run
 	// between the two. A selection does not shorten the list.
 	Inside []string
+	Facts  []string // ids of the declared facts that are inside by the same rule
+}
+
+// ListAwaitedFacts returns the ids of the unread facts that an enabled resource uses, unless one of its facts has failed.
+func (m *Manifest) ListAwaitedFacts() map[string]bool {
+	ids := map[string]bool{}
+	for n := range m.Resources {
+		if w, ok := m.Resources[n].Spec.(*Waiting); ok && w.Err == nil && m.Resources[n].Off == "" {
+			for _, id := range w.Facts {
+				ids[id] = true
+			}
+		}
+	}
+	return ids
 }
 
 // IsOpener reports whether another command names r under `closes`.

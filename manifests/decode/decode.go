@@ -115,7 +115,7 @@ func (d *decoder) decodeAll(f file, item outline.Item, defs *defaults) {
 	f.settings = d.env.AddSettings(f.settings, f.scope, item.Name, under)
 	switch {
 	case f.isAbsent:
-		d.addOmitted(f.Path, item)
+		d.addOmitted(item)
 		return
 	case under == nil || !item.Type.Known():
 		d.decodeNamed(f, item, f.scope.ItemIn(f.File), defs)
@@ -123,7 +123,7 @@ func (d *decoder) decodeAll(f file, item outline.Item, defs *defaults) {
 	}
 	items, ok := d.listItems(&f, item, under, defs)
 	if len(items) == 0 {
-		d.addOmitted(f.Path, item)
+		d.addOmitted(item)
 	}
 	if !ok {
 		d.out.Incomplete = entry.Put(d.out.Incomplete, item.Type.Name, true)
@@ -153,7 +153,7 @@ func (d *decoder) decodeNamed(f file, item outline.Item, each *eval.Item, defs *
 	case d.namesOnly:
 		d.take(frame, item, name.Text)
 	case f.off != "" && (!ok || d.givesWay(frame, item, name.Text)):
-		d.addOmitted(f.Path, item)
+		d.addOmitted(item)
 	case !ok && item.Properties != nil:
 		d.checkNameless(f, item, each, found.Uses, defs)
 	case !ok:

@@ -121,10 +121,8 @@ func suggestList(written string) string {
 }
 
 // addOmitted notes a resource that the manifest has on other machines, with * for the values in its name.
-func (d *decoder) addOmitted(file string, item outline.Item) {
-	if parse.Lookup(item.Properties, "require") != nil || parse.Lookup(item.Properties, "subscribe") != nil {
-		d.out.OmitsDependents = entry.Put(d.out.OmitsDependents, file, true)
-	}
+func (d *decoder) addOmitted(item outline.Item) {
+	d.addOmittedReferences(parse.Lookup(item.Properties, "require"), parse.Lookup(item.Properties, "subscribe"))
 	d.out.Omitted = append(d.out.Omitted, model.Ref{Type: item.Type.Name, Name: value.AsPattern(item.Name.Value)})
 	d.out.HasHiddenEdges = d.out.HasHiddenEdges || parse.Lookup(item.Properties, "notify") != nil
 }

@@ -1,8 +1,12 @@
 package decode
 
 import (
+	"gopkg.in/yaml.v3"
+
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/budget"
+	"github.com/settle-cm/settle/model/value"
 )
 
 // addScheduling records `on_request` and `closes` of command n for package resolve, and refuses the properties that
@@ -52,4 +56,17 @@ func findInEffect(body *model.Body, names ...string) string {
 		}
 	}
 	return ""
+}
+
+// addOmittedReferences adds references, or lists of references, to Entries.OmittedReferences. A node may be nil.
+func (d *decoder) addOmittedReferences(nodes ...*yaml.Node) {
+	for _, n := range nodes {
+		switch {
+		case n == nil:
+		case n.Kind == yaml.SequenceNode:
+			d.addOmittedReferences(n.Content...)
+		case d.sink.Budget.Spend(budget.Steps, 1):
+			d.out.OmittedReferences = entry.Put(d.out.OmittedReferences, value.AsPattern(n.Value), true)
+		}
+	}
 }

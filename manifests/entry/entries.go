@@ -50,11 +50,11 @@ type Entries struct {
 	Checks []Check // and the alerts
 	Pins   []Pinning
 
-	Closers []Link // the references of closes, which are among those of require too
+	Closers []Link // the references under `closes`; Links has them too
 	// NotForOpeners has, by index of a command, the first property that it must not have if it turns out to be an opener.
 	NotForOpeners map[int]PropertyAt
-	// OmitsDependents has the files in which a resource of Omitted has require or subscribe.
-	OmitsDependents map[string]bool
+	// OmittedReferences has the items under `require` and `subscribe` of the resources in Omitted, with * for each value.
+	OmittedReferences map[string]bool
 
 	Inputs []model.Digest // of each resource and instance that the manifest itself declares
 	// InstanceInputs is model.ManifestDigests.Instances.
@@ -132,7 +132,7 @@ type References struct {
 	File      string
 	ByDefault bool // they come from defaults
 	Restart   bool // they are those of restart_on, and stand among those of subscribe
-	Closes    bool // they are those of closes, and stand among those of require
+	Closes    bool // the references come from `closes`, and are listed under `require`
 	IsDerived bool // the manifest names a role instance, and not these resources
 	Items     []Reference
 }

@@ -2,9 +2,11 @@ package resolve
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 
 	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/manifests/internal/patterns"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/budget"
 	"github.com/settle-cm/settle/model/graph"
@@ -40,6 +42,11 @@ func (g *pairing) addPair(link entry.Link, names *names) {
 }
 
 func (g *pairing) checkOpener(p *pair) {
+	opener, closer := &g.Resources[p.opener], &g.Resources[p.closer]
+	waiting, _ := opener.Spec.(*model.Waiting)
+	if isEnabled := opener.Off == "" && (waiting == nil || !waiting.Decides); isEnabled && closer.Off != "" && !closer.OffBy.IsUndecided {
+		g.refuse(p, "its condition is false, so nothing would close "+opener.ID(), "give both commands the same when, or skip this one with onlyif")
+	}
 	property, has := g.NotForOpeners[p.opener]
 	if !has {
 		return
@@ -58,11 +65,20 @@ func (g *pairing) checkOpener(p *pair) {
 func (g *pairing) refuseUnused() {
 	for _, p := range g.pairs {
 		isUsed := slices.ContainsFunc(g.downstream[p.opener], func(n int) bool { return n != p.closer })
-		if !isUsed && !g.HasHiddenEdges && !g.OmitsDependents[g.Resources[p.opener].File] {
+		if !isUsed && !g.HasHiddenEdges && !g.hasOmittedDependent(&g.Resources[p.opener]) {
 			g.refuse(p, "nothing else depends on "+g.IDs[p.opener]+", so it would never run",
 				"add require: "+g.IDs[p.opener]+" to each step that has to run between the two")
 		}
 	}
+}
+
+// hasOmittedDependent reports whether a resource that exists only with other values may depend on r.
+func (g *pairing) hasOmittedDependent(r *model.Resource) bool {
+	return slices.ContainsFunc(slices.Collect(maps.Keys(g.OmittedReferences)), func(text string) bool {
+		pattern, isReference := model.ParseRef(text)
+		pattern.Name = "*" + pattern.Name // inside a role, a reference lacks the instance's prefix
+		return !isReference || patterns.Matches(pattern, r.Ref) || patterns.Matches(pattern, model.Ref{Type: r.Type, Name: r.Alias})
+	})
 }
 
 // refuseCrossing refuses pairs that each have to stay open until the other is closed.

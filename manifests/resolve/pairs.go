@@ -58,7 +58,8 @@ func addPairs(in entry.Entries, names *names, order []int, sink *entry.Sink) []i
 	return g.order
 }
 
-// sort computes the run order. It honours the wishes, each {later, earlier}, that are not part of a cycle.
+// sort computes the run order. A wish is a soft ordering constraint {later, earlier}, which is dropped if it is part of a
+// cycle.
 func (g *pairing) sort(wishes [][2]int) {
 	upstream := listUpstream(g.Resources)
 	g.downstream = make([][]int, len(upstream))
@@ -132,9 +133,10 @@ func (g *pairing) enclose(p *pair) {
 	}
 	for _, n := range p.inside {
 		if g.Resources[n].Type == model.FactType {
-			continue
+			closer.Pair.Facts = append(closer.Pair.Facts, g.IDs[n])
+		} else {
+			closer.Pair.Inside = append(closer.Pair.Inside, g.IDs[n])
 		}
-		closer.Pair.Inside = append(closer.Pair.Inside, g.IDs[n])
 		if !has[n] {
 			closer.Upstream = append(closer.Upstream, model.Edge{On: n, By: model.ByPair})
 		}
@@ -153,10 +155,10 @@ func (g *pairing) shareFacts(p *pair) {
 		return
 	}
 	closer.LacksUndo = false
-	at := slices.IndexFunc(p.inside, func(n int) bool { return slices.Contains(closer.Facts, g.IDs[n]) })
+	at := slices.IndexFunc(closer.Facts, func(id string) bool { return slices.Contains(opener.Pair.Facts, id) })
 	switch {
 	case at >= 0:
-		g.refuse(p, "it uses "+g.IDs[p.inside[at]]+", which is read only after "+opener.ID()+" has succeeded, so it could not clean up after a failure",
+		g.refuse(p, "it uses "+closer.Facts[at]+", which is read only after "+opener.ID()+" has succeeded, so it could not clean up after a failure",
 			"let the command read that value itself, or give a fixed name to what is opened")
 	case openerWaits:
 		own.Facts = append(own.Facts, closer.Facts...)

@@ -112,7 +112,12 @@ func (w *walk) actAsCloser(ctx context.Context, t Task, act Act) (model.Result, 
 				return nil
 			}
 		}
-		return rest(late, stage)
+		o := rest(late, stage)
+		if ctx.Err() != nil && o.Status == model.Failed && o.Signal == "SIGKILL" { // by the second signal
+			o.Ignored = false
+			endWith(&o, model.Interrupted, context.Cause(ctx))
+		}
+		return o
 	}
 }
 
@@ -215,6 +220,7 @@ func (w *walk) closeFirst(closers []Task, checked model.Result, open Rest) Rest 
 			switch isOwn := p.Opener == checked.ID; {
 			case isOwn && o.Blocks():
 				checked.Acted = true // its begin is in the journal, and needs an end
+				checked.Output, checked.Truncated = o.Output, o.Truncated
 				endWith(&checked, o.Status, fmt.Errorf("not started, because the outstanding cleanup %s did not succeed: %s", o.ID, o.Reason))
 				return checked
 			case !isOwn && !o.Blocks():
@@ -225,17 +231,17 @@ func (w *walk) closeFirst(closers []Task, checked model.Result, open Rest) Rest 
 	}
 }
 
-// closeEarly runs a closer before its turn. The journal records its process under the opener, whose stage is given.
+// closeEarly runs a closer before its turn, as a part of the opener with this stage. The result has its output only if a
+// report may show it.
 func (w *walk) closeEarly(ctx context.Context, t Task, opener model.Stage) model.Result {
 	o, rest := w.actAsCloser(ctx, t, Apply)
-	if rest == nil {
-		return o
+	if rest != nil {
+		o = rest(ctx, model.Stage{Started: opener.Started, ProcessTag: model.AttemptTag(opener.ProcessTag, 0)})
 	}
-	asOpener := func(ctx context.Context, stage model.Stage) model.Result {
-		stage.Started, stage.ProcessTag = opener.Started, model.AttemptTag(opener.ProcessTag, 0)
-		return rest(ctx, stage)
+	if t.Resource.Sensitive || t.Resource.Spec.About().Quiet {
+		o.Output = ""
 	}
-	return w.finish(ctx, message{n: t.Index, rest: asOpener}, false).result
+	return o
 }
 
 // settleInner records that the closer of p has run before its turn, with result o. It stays owed if it has subscribers,

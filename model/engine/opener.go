@@ -11,9 +11,6 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// causeNotNeeded marks an opener that found no work inside its pair.
-const causeNotNeeded model.CauseKind = "not_needed"
-
 // predictableTypes are the types whose Check an opener may call early. Any other type counts as having work.
 var predictableTypes = []string{"exec", "file", "service"}
 
@@ -21,14 +18,17 @@ var predictableTypes = []string{"exec", "file", "service"}
 type opening struct {
 	model.Spec
 	steps       []step
-	owedClosers []Task // see listOwedClosers
+	owedClosers []Task   // see listOwedClosers
+	facts       []string // ids of the facts that have to be read inside the pair
+	// recheck is set if the guards skipped the opener while the pair was still open. They decide again after owedClosers.
+	recheck *model.Ask
 }
 
 // step is a resource that an opener checks for work before that resource's turn.
 type step struct {
 	Task
-	isSkipped bool // it will not run, because of a failed dependency or Options.Skips
-	isEarly   bool // a plan expects a dependency to change before the opener
+	isSkipped     bool // it will not run, because of a failed dependency or cannotRun
+	followsChange bool // a plan expects a dependency to change before the opener
 }
 
 func (w *walk) adaptOpener(p *pair, t Task) Task {
@@ -36,7 +36,8 @@ func (w *walk) adaptOpener(p *pair, t Task) Task {
 		return t
 	}
 	t.Stray = cmp.Or(t.Stray, w.findStrayInside(p))
-	t.Resource = withSpec(t.Resource, &opening{Spec: t.Resource.Spec, steps: w.listSteps(p), owedClosers: w.listOwedClosers(p)})
+	facts := slices.DeleteFunc(slices.Clone(p.Facts), func(id string) bool { return !w.pairs.awaitedFacts[id] })
+	t.Resource = withSpec(t.Resource, &opening{Spec: t.Resource.Spec, steps: w.listSteps(p), owedClosers: w.listOwedClosers(p), facts: facts})
 	return t
 }
 
@@ -48,18 +49,24 @@ func (w *walk) listSteps(p *pair) (steps []step) {
 	}
 	isChanging := func(e model.Edge) bool { return w.results[e.On].Pending || w.nodes[e.On].pending >= 0 }
 	// The opener's own node.pending includes its turns, which only some of the steps depend on.
-	isOpenerEarly := slices.ContainsFunc(w.m.Resources[p.opener].Upstream, isChanging)
+	openerFollowsChange := slices.ContainsFunc(w.m.Resources[p.opener].Upstream, isChanging)
 	for _, n := range p.ahead {
 		s := step{Task: w.taskAhead(n)}
-		isSkipped[n] = len(w.m.ListNeeded(n, blocks, nil)) > 0 || w.opts.Skips != nil && w.opts.Skips(&s.Task)
+		isSkipped[n] = len(w.m.ListNeeded(n, blocks, nil)) > 0 || w.cannotRun(&s.Task)
 		s.isSkipped = isSkipped[n]
 		if w.mustClose(n) && slices.Contains(w.pairs.around[n], p) { // it runs despite failures, and may need this pair
 			s.Ask.Refresh, s.isSkipped = model.Yes, false
 		}
-		s.isEarly = isOpenerEarly || slices.ContainsFunc(s.Resource.Upstream, func(e model.Edge) bool { return e.On != p.opener && isChanging(e) })
+		s.followsChange = openerFollowsChange || slices.ContainsFunc(s.Resource.Upstream, func(e model.Edge) bool { return e.On != p.opener && isChanging(e) })
 		steps = append(steps, s)
 	}
 	return steps
+}
+
+// cannotRun reports whether a fact of the resource has failed, or Act will skip it.
+func (w *walk) cannotRun(t *Task) bool {
+	waiting, _ := t.Resource.Spec.(*model.Waiting)
+	return waiting != nil && waiting.Err != nil || w.opts.Skips != nil && w.opts.Skips(t)
 }
 
 // taskAhead returns the task for checking resource n before its turn. It skips guards, because they may need what the
@@ -68,7 +75,8 @@ func (w *walk) taskAhead(n int) Task {
 	r := &w.m.Resources[n]
 	ask := model.Ask{
 		ID: r.ID(), Owed: w.plan.Memory.OwedTo(r), Unfinished: w.recallUnfinished(n), LastState: w.recallLastState(n),
-		IsAside: true, SkipGuards: true,
+		IsAside:    true,
+		SkipGuards: w.opts.SkipGuards || r.Type != "service", // a service would not read its state
 	}
 	for _, e := range r.Upstream {
 		on := &w.results[e.On]
@@ -86,13 +94,17 @@ func (w *walk) taskAhead(n int) Task {
 // Check looks for work inside the pair, and then lets the opener's own guards decide.
 func (o *opening) Check(ctx context.Context, ask model.Ask) (model.Decision, error) {
 	work := o.findWork(ctx, ask.Preview)
-	d := model.Decision{Reason: "nothing that depends on it has work", Causes: []model.Cause{{Kind: causeNotNeeded}}}
+	d := model.Decision{Reason: "nothing that depends on it has work", Causes: []model.Cause{{Kind: model.CauseNotNeeded}}}
 	var err error
 	if len(work.due) > 0 || ask.Refresh == model.Yes {
 		d, err = o.Spec.Check(ctx, ask)
+		if err == nil && !d.Act && o.owedClosers != nil {
+			d, o.recheck = model.Decision{Act: true, MayChange: true, Read: d.Read}, &ask
+		}
 	}
 	if d.Act {
 		d.Reason = o.explain(&d, work, ask.Preview)
+		d.MayChange = d.MayChange || ask.Refresh != model.Yes && work.undecided == len(work.due)
 	}
 	if len(work.always) == 0 {
 		d.Read = append(d.Read, "closes") // so that an earlier change makes the plan say "may run"
@@ -100,6 +112,17 @@ func (o *opening) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 	d.InputSum = strings.Join(work.inputSums, " ")
 	d.Reversal = &model.Reversal{}
 	return d, err
+}
+
+// Run runs the command, unless the guards skip it in a recheck.
+func (o *opening) Run(ctx context.Context, stage model.Stage) (model.Effect, error) {
+	if ask := o.recheck; ask != nil {
+		o.recheck = nil // not before a second attempt
+		if d, err := o.Spec.Check(ctx, *ask); err != nil || !d.Act {
+			return model.Effect{Unchanged: true, Reason: d.Reason}, err
+		}
+	}
+	return o.Spec.Run(ctx, stage)
 }
 
 // explain returns why the opener runs. d is the decision of its own Check.
@@ -122,28 +145,33 @@ func (o *opening) explain(d *model.Decision, work insideWork, isPlan bool) strin
 
 // insideWork is the result of checking an opener's steps.
 type insideWork struct {
-	due    []string // ids of the steps that may have work
-	always []string // the part of due that may have work in every run
+	due       []string // ids of the steps that may have work
+	always    []string // the part of due that may have work in every run
+	undecided int      // how many of due lack a fact, which an apply reads before the opener
 	// inputSums bind a saved plan to the inputs of the steps. The steps cannot do that themselves, because the plan expects
 	// the opener to change something before them.
 	inputSums []string
 }
 
 func (o *opening) findWork(ctx context.Context, isPlan bool) (work insideWork) {
+	work.due, work.always = slices.Clone(o.facts), slices.Clone(o.facts)
 	mayChange := map[int]bool{} // by resource: it, or something before it, is expected to change
 	for i := range o.steps {
 		s := &o.steps[i]
 		d, isAlways := s.predict(ctx)
-		isEarly := s.isEarly || slices.ContainsFunc(s.Resource.Upstream, func(e model.Edge) bool { return mayChange[e.On] })
-		mayChange[s.Index] = isEarly || d.Act && !s.Resource.Spec.About().Check
+		followsChange := s.followsChange || slices.ContainsFunc(s.Resource.Upstream, func(e model.Edge) bool { return mayChange[e.On] })
+		mayChange[s.Index] = followsChange || d.Act && !s.Resource.Spec.About().Check
 		hasInputs := d.InputSum != "" || slices.Contains(d.Read, "inputs")
-		if hasInputs && (!isPlan || !isEarly) {
+		if hasInputs && (!isPlan || !followsChange) {
 			work.inputSums = append(work.inputSums, fmt.Sprintf("%x", sha256.Sum256([]byte(s.ID+" "+d.InputSum))))
 		}
 		if !d.Act || s.isSkipped {
 			continue
 		}
 		work.due = append(work.due, s.ID)
+		if lacksFact(s.Resource) {
+			work.undecided++
+		}
 		if isAlways {
 			work.always = append(work.always, s.ID)
 		}
@@ -168,5 +196,6 @@ func (s *step) predict(ctx context.Context) (d model.Decision, isAlways bool) {
 	if err != nil { // the opener may provide what is missing
 		return model.Decision{Act: true}, false
 	}
+	d.Act = d.Act || len(d.Unread) > 0
 	return d, r.Type == "exec" && len(d.Read) == 0 && !isRefreshed && s.Ask.Unfinished == ""
 }

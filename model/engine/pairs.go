@@ -19,6 +19,8 @@ type pairs struct {
 	of       map[*model.CommandPair]*pair
 	around   map[int][]*pair // by resource, the pairs that it is inside
 	position []int           // by resource, its position in Manifest.Order
+
+	awaitedFacts map[string]bool
 }
 
 // pair is a model.CommandPair with the indexes of its selected resources.
@@ -40,6 +42,7 @@ func (w *walk) findPairs() {
 		return
 	}
 	w.pairs = pairs{of: map[*model.CommandPair]*pair{}, around: map[int][]*pair{}, position: make([]int, len(w.nodes))}
+	w.pairs.awaitedFacts = w.m.ListAwaitedFacts()
 	index := make(map[string]int, len(w.nodes))
 	for at, n := range w.m.Order {
 		w.pairs.position[n] = at
@@ -117,12 +120,15 @@ func (w *walk) pairOf(n int) *pair { return w.pairs.of[w.m.Resources[n].Pair] }
 
 // adaptToPairs returns the task with the rules for an opener, a closer, or a resource inside.
 func (w *walk) adaptToPairs(t Task) Task {
+	if w.pairs.all == nil {
+		return t
+	}
 	p := w.pairOf(t.Index)
 	if p != nil && p.closer == t.Index {
 		return w.adaptCloser(p, t)
 	}
 	for _, outer := range w.pairs.around[t.Index] {
-		if outer.opener >= 0 && model.HasCause(w.results[outer.opener].Causes, causeNotNeeded) {
+		if outer.opener >= 0 && model.HasCause(w.results[outer.opener].Causes, model.CauseNotNeeded) {
 			t.idleOpener = outer.Opener
 		}
 	}

@@ -14,7 +14,7 @@ import (
 )
 
 // site is a machine in memory for commands that come from the real loader. A command that succeeds creates the path with
-// its own name. A guard is a path too, and exits 0 if that exists.
+// its own name, and a closer deletes its opener's path. A guard is a path too, and exits 0 if that exists.
 type site struct {
 	mu      sync.Mutex
 	paths   map[string]bool
@@ -25,9 +25,10 @@ type site struct {
 }
 
 type siteCommand struct {
-	site   *site
-	name   string
-	guards model.Guards
+	site    *site
+	name    string
+	guards  model.Guards
+	removes string
 }
 
 func newSite() *site { return &site{paths: map[string]bool{}, journal: &tape{}} }
@@ -42,10 +43,11 @@ func (s *site) has(path string) bool {
 func (s *site) load(commands string) (*model.Manifest, model.Problems) {
 	typ := exec.Type(exec.Options{})
 	typ.Decode = func(b *model.Body) model.Spec {
-		c := &siteCommand{s, b.Name, model.Guards{Creates: b.Texts("creates"), RefreshOnly: b.Bool("refreshonly")}}
+		c := &siteCommand{site: s, name: b.Name, guards: model.Guards{Creates: b.Texts("creates"), RefreshOnly: b.Bool("refreshonly")}}
 		for _, path := range b.Texts("onlyif") {
 			c.guards.Commands = append(c.guards.Commands, model.Guard{Property: "onlyif", Command: path})
 		}
+		_, c.removes, _ = strings.Cut(strings.Join(b.Texts("closes"), ""), "#")
 		return c
 	}
 	text := "- exec:\n  - " + strings.NewReplacer("; ", "\n  - ", "#", "exec#").Replace(commands)
@@ -110,6 +112,7 @@ func (c *siteCommand) Run(ctx context.Context, _ model.Stage) (model.Effect, err
 	err := c.site.onRun(c.name)
 	if err == nil {
 		c.site.paths[c.name] = true
+		delete(c.site.paths, c.removes)
 	}
 	return model.Effect{Began: true}, err
 }

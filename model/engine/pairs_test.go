@@ -43,6 +43,9 @@ var pairCases = []struct {
 	{"an owed closer precedes its opener", deployment, []pairRun{
 		{killAt: "down", ran: "down", owed: "up"}, {fails: "up", ran: "up up", owed: "up"}, {ran: "up down migrate up smoke"},
 	}},
+	{"the opener's guard decides after the owed closer", "down: {creates: down}; step: {require: #down}; up: {closes: #down}", []pairRun{
+		{killAt: "step", ran: "down step", owed: "up"}, {ran: "up down step up"},
+	}},
 	{"an owed closer follows an earlier fail_fast", "lint: {}; " + deployment, []pairRun{
 		{killAt: "migrate", ran: "lint down migrate", owed: "up"}, {fails: "lint", failFast: true, ran: "lint up"},
 	}},

@@ -54,10 +54,7 @@ func (w *walk) task(n int) Task {
 		t.earlier = w.past.unseen
 	}
 	t.Stray = w.findStray(r, t.Ask.Owed)
-	if w.pairs.all != nil {
-		return w.adaptToPairs(t)
-	}
-	return t
+	return w.adaptToPairs(t)
 }
 
 // recallUnfinished returns the id of the run in which the resource's command started but did not succeed, so that its

@@ -23,24 +23,40 @@ func listNamedClosers(m *model.Manifest, s model.Selection) (ids []string) {
 }
 
 // selectWithPairs selects resources with their dependencies, and with all of each pair among them. Whether an opener runs
-// depends on the whole inside.
+// depends on the whole inside, and on the users of the facts inside.
 func selectWithPairs(whole *model.Manifest, ids []string) *model.Manifest {
 	part := model.Selection{Only: ids}.Select(whole)
-	var more []string
+	isOfPair := map[string]bool{}
 	for n := range part.Resources {
 		if r := &part.Resources[n]; r.IsCloser() {
-			more = append(append(more, r.Pair.Opener), r.Pair.Inside...)
+			for _, id := range slices.Concat([]string{r.Pair.Opener}, r.Pair.Inside, r.Pair.Facts) {
+				isOfPair[id] = true
+			}
 		}
 	}
-	if more == nil {
+	if len(isOfPair) == 0 {
 		return part
 	}
-	isUnrequested := map[string]bool{}
 	for n := range whole.Resources {
-		isUnrequested[whole.Resources[n].ID()] = whole.Resources[n].OnRequest
+		r := &whole.Resources[n]
+		w, waits := r.Spec.(*model.Waiting)
+		usesFact := waits && slices.ContainsFunc(w.Facts, func(id string) bool { return isOfPair[id] })
+		if !r.OnRequest && (isOfPair[r.ID()] || usesFact) {
+			ids = append(ids, r.ID())
+		}
 	}
-	more = slices.DeleteFunc(more, func(id string) bool { return isUnrequested[id] })
-	return model.Selection{Only: append(more, ids...)}.Select(whole)
+	return model.Selection{Only: ids}.Select(whole)
+}
+
+// dropFactsInside removes the facts inside a pair, so that they are not read before the run, unless a guard or a condition
+// skips the opener. planned has the results for m.
+func dropFactsInside(facts []model.Fact, m *model.Manifest, planned []model.Result) []model.Fact {
+	for n := range m.Resources {
+		if r := &m.Resources[n]; r.IsOpener() && (planned[n].Status != model.Stable || model.HasCause(planned[n].Causes, model.CauseNotNeeded)) {
+			facts = slices.DeleteFunc(facts, func(fact model.Fact) bool { return slices.Contains(r.Pair.Facts, fact.ID) })
+		}
+	}
+	return facts
 }
 
 // leavesPairOpen reports whether a pass has run an opener, and left its closer to a later pass. A signal between the two

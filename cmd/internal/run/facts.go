@@ -38,6 +38,7 @@ func (j *Request) readFactsEarly(ctx context.Context, l *project.Loaded) {
 		if len(required) > 0 {
 			plan := &model.Plan{Manifest: selectWithPairs(l.Whole, required), Memory: memory}
 			planned = walk.Predict(ctx, plan, engine.Options{Act: preview, Jobs: l.Whole.Parallel, SkipGuards: j.SkipGuards})
+			readable = dropFactsInside(readable, plan.Manifest, planned)
 		}
 		goesOn = l.Facts.ReadReady(ctx, readable, planned)
 		if l.ConfirmFacts(planned) {

@@ -26,14 +26,16 @@ func (r *run) warnOfOrphanedRefreshes() {
 	}
 	for _, owed := range oldest {
 		message := "the manifest no longer has this resource, but a refresh is owed to it"
+		suggestion := suggestDelivery(l.Whole, owed.ID, publishers[owed.ID])
 		if owed.IsCleanup {
+			suggestion = "if you renamed it, give it its previous name as alias; otherwise clean up by hand, and run settle forget " + shelltext.Quote(owed.ID)
 			message = "the manifest no longer has this command, but its cleanup is outstanding"
 		}
 		l.Report.Warnings = append(l.Report.Warnings, model.Problem{
 			Pos: model.Pos{File: l.Report.Manifest}, ID: owed.ID, OnceKey: owed.Since,
 			Advice: model.Advice{
 				Message:    message,
-				Suggestion: suggestDelivery(l.Whole, owed.ID, publishers[owed.ID]),
+				Suggestion: suggestion,
 			},
 		})
 	}

@@ -41,8 +41,6 @@ func Flatten(in *entry.Entries) []model.Body {
 			switch id := in.IDs[e.On]; {
 			case e.By > model.ByNotify && !wished[entry.Wish{From: n, Edge: e}]:
 				continue
-			case r.IsCloser() && id == r.Pair.Opener:
-				continue
 			case e.Refresh && r.Restarts[id]:
 				property = entry.RestartOn
 			case e.Refresh:

@@ -7,7 +7,7 @@
     - step: {require: [exec#a, exec#b, exec#c], when: false}
     - end-a: {closes: exec#a}
     - end-b: {closes: exec#b}
-    - end-c: {closes: exec#c}
+    - end-c: {closes: exec#c, when: false}
     - end-unused: {closes: exec#unused}
     - second: {closes: exec#a}
     - of-closer: {closes: exec#end-a}

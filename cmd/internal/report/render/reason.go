@@ -49,13 +49,15 @@ func reasonText(o *model.ResourceReport) string {
 		phrases[at] = strings.TrimPrefix(phrases[at], wordRemoves)
 		phrases = slices.DeleteFunc(phrases, func(p string) bool { return p == "a directory is there" || p == "a directory was there" })
 	}
-	if slices.Contains(o.Causes, model.Cause{Kind: model.CauseOwed, Property: "closes"}) {
-		phrases = append(phrases, "cleanup outstanding")
-	} else if o.Status != model.Stable && o.Has(model.CauseOwed) {
-		phrases = append(phrases, "refresh owed")
-	}
-	phrases = append(phrases, DescribeInstances(o.ID, o.Instances))
+	phrases = append(phrases, describeOwed(o), DescribeInstances(o.ID, o.Instances))
 	return escape.Text(strings.Join(slices.DeleteFunc(phrases, func(p string) bool { return p == "" }), phraseEnd))
+}
+
+func describeOwed(o *model.ResourceReport) string {
+	if slices.Contains(o.Causes, model.Cause{Kind: model.CauseOwed, Property: "closes"}) {
+		return "cleanup outstanding"
+	}
+	return textIf(o.Status != model.Stable && o.Has(model.CauseOwed), "refresh owed")
 }
 
 // describeNew replaces a bare "missing" phrase with the new object's path and properties.

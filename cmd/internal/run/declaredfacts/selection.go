@@ -55,8 +55,12 @@ func (f *Facts) CheckSavable(m *model.Manifest) error {
 		r := &m.Resources[n]
 		if w, ok := r.Spec.(*model.Waiting); ok && w.Decides && w.Err == nil {
 			at := slices.IndexFunc(f.Unread, func(fact model.Fact) bool { return slices.Contains(w.Facts, fact.ID) })
-			return fmt.Errorf("%s: %s decides whether %s exists, and is known only after %s, so no plan can show all resources: "+
-				"apply that first with --only, or give the value with --fact", r.Pos, f.Unread[max(at, 0)].Name, r.ID(), model.ListPaths(w.After))
+			fact, advice := f.Unread[max(at, 0)], "apply that first with --only, or give the value with --fact"
+			if fact.FollowsOpener {
+				advice = "give the value with --fact"
+			}
+			return fmt.Errorf("%s: %s decides whether %s exists, and is known only after %s, so no plan can show all resources: %s",
+				r.Pos, fact.Name, r.ID(), model.ListPaths(w.After), advice)
 		}
 	}
 	return nil

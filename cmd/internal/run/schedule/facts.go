@@ -23,19 +23,19 @@ func (s *Schedule) findFirstWaiting() int {
 		return -1
 	}
 	m := s.Input.Selected
-	return slices.IndexFunc(m.Order, func(n int) bool { return len(listAwaited(&m.Resources[n])) > 0 })
+	return slices.IndexFunc(m.Order, func(n int) bool { return len(s.listBlockingFacts(n)) > 0 })
 }
 
 // postpone ends the pass before the resource at position first in the run order, which depends on an unread fact. That
 // resource's dependencies are never postponed.
 func (s *Schedule) postpone(first int) {
 	m := s.Input.Selected
-	fact := listAwaited(&m.Resources[m.Order[first]])[0]
+	fact := s.listBlockingFacts(m.Order[first])[0]
 	subscribed := s.postponeRemovals(Reason{NeedsAllPaths, fact})
 	var inOrder Reason
 	for _, n := range m.Order {
 		r, later := &m.Resources[n], &s.Nodes[n].Later
-		awaited := listAwaited(r)
+		awaited := s.listBlockingFacts(n)
 		upstream := slices.IndexFunc(r.Upstream, func(e model.Edge) bool { return s.Nodes[e.On].Later.Why != "" })
 		switch {
 		case len(awaited) > 0:
@@ -53,6 +53,7 @@ func (s *Schedule) postpone(first int) {
 			inOrder = Reason{Follows, r.ID()}
 		}
 	}
+	s.keepFactDependencies(m.Order[first])
 	s.keepInPass(first)
 	s.addFacts()
 }

@@ -52,6 +52,7 @@ type Schedule struct {
 	IsLast   bool
 
 	failedFact     *model.Fact
+	pairFacts      map[int][]string  // see mapPairFacts
 	protectedPaths map[string]string // see listWaitingPaths
 	removalOf      map[*prune.Leftover]*Removal
 	expiryCount    int // number of Removals that expire an account
@@ -107,6 +108,7 @@ const (
 // New returns the schedule of the next pass.
 func New(in Input) *Schedule {
 	s := &Schedule{Input: in, Manifest: in.Selected, failedFact: findFailedFact(in.Unread)}
+	s.pairFacts = s.mapPairFacts()
 	first := s.findFirstWaiting()
 	s.IsLast = first < 0
 

@@ -130,8 +130,7 @@ func (c *Recorder) addStep(ctx context.Context, walked *model.Manifest, n int, c
 	return c.record.add(e, len(e.Items)+len(c.record.items) > 0)
 }
 
-// IsRecorded reports whether a change of r is added to the undo record. Check-only resources, reboots, openers and closers
-// are not.
+// IsRecorded reports whether a change of r is added to the undo record. Check-only resources, reboots and pairs are not.
 func IsRecorded(r *model.Resource) bool {
 	about := r.Spec.About()
 	return !about.Check && !about.Reboots && r.Pair == nil
