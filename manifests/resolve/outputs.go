@@ -2,6 +2,7 @@ package resolve
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/model"
@@ -12,7 +13,7 @@ import (
 // The ranks of a dependency on a command with `generates`. Wide patterns such as **/*.go may overlap with any directory,
 // and so cause cycles. Adding the ranks in this order drops only the least likely dependencies of a cycle.
 const (
-	rankNamed   = iota // the reader starts in the output, or matches its exact path
+	rankNamed   = iota // the reader starts in the output, or matches its exact path or its pattern of files
 	rankEarlier        // the patterns may overlap, and the command comes first in the manifest
 	rankLater
 	ranks
@@ -33,7 +34,7 @@ func addOutputs(in entry.Entries, links *declaredLinks, sink *entry.Sink) {
 		for _, base := range links.trace(r.Input.Base) {
 			traced := &fileset.Input{Pattern: fileset.Pattern{Base: base, Rest: r.Input.Rest}, Exclude: r.Input.Exclude}
 			for _, o := range index.listRead(traced) {
-				o.describeInput(r, traced.Pattern)
+				o.markGenerated(r, traced.Pattern)
 				if o.resource != r.Resource && !o.isOff {
 					edges.add(r, o, traced.Pattern)
 				}
@@ -44,12 +45,48 @@ func addOutputs(in entry.Entries, links *declaredLinks, sink *entry.Sink) {
 			return
 		}
 	}
-	for _, byKind := range edges {
+	edges.join(in, sink)
+	warnOfSharedOutputs(in, index, sink)
+	warnOfDeclaredOutputs(in, index, sink)
+}
+
+// join adds the dependencies to the resources. It adds a note where only a wide pattern reverses the manifest's order.
+func (e *outputEdges) join(in entry.Entries, sink *entry.Sink) {
+	known := make([]int, len(in.Resources)) // the number of each resource's dependencies before the last rank
+	for _, byKind := range e {
+		for n := range known {
+			known[n] = len(in.Resources[n].Upstream)
+		}
 		for _, by := range []model.EdgeKind{model.ByObject, model.BySource, model.ByInputs} {
 			joinImplied(in.Resources, byKind[by], by)
 		}
 	}
-	warnOfSharedOutputs(in, index, sink)
+	for n := range known {
+		r := &in.Resources[n]
+		if added := r.Upstream[known[n]:]; len(added) > 0 && added[0].By == model.ByInputs {
+			later := in.IDs[added[0].On]
+			sink.Note(entry.Subject{ID: in.IDs[n], Property: "inputs"}.Problem(r.Pos,
+				"it waits for "+later+", which is written later, because a pattern may match that command's outputs",
+				"exclude them with !, or state the order with require"))
+		}
+	}
+}
+
+// warnOfDeclaredOutputs warns of a file that a resource writes among the outputs of a command.
+func warnOfDeclaredOutputs(in entry.Entries, index *outputIndex, sink *entry.Sink) {
+	for _, p := range in.Occupied {
+		r := &in.Resources[p.Resource]
+		if !r.Footprint.Leaf || r.Footprint.Touches != "" || index.isExhausted() {
+			continue
+		}
+		for _, o := range index.listOverlapping(fileset.Pattern{Base: p.Path}) {
+			if !o.isOff && o.set.Contains(p.Path, false) {
+				sink.WarnValue(entry.Subject{ID: in.IDs[p.Resource]}.Problem(r.Pos,
+					"it writes an output of "+in.IDs[o.resource]+", which then runs again or fails", "exclude the file there, with ! under generates"), r.Values)
+				break
+			}
+		}
+	}
 }
 
 // listReaders returns the paths and directory trees that resources read, each with an Input.
@@ -67,14 +104,19 @@ func listReaders(in entry.Entries) []entry.ReadPath {
 	return slices.DeleteFunc(readers, func(r entry.ReadPath) bool { return len(r.Input.Base) > entry.MaxPath })
 }
 
-// describeInput records in the reader's Input that o may match it. A disabled command still makes hidden files match, so
+// markGenerated records in the reader's Input that o may match it. A disabled command still makes hidden files match, so
 // that its `when` does not change the digest of the reader's inputs.
-func (o *output) describeInput(r entry.ReadPath, read fileset.Pattern) {
+func (o *output) markGenerated(r entry.ReadPath, read fileset.Pattern) {
 	if !o.isOff {
 		r.Input.Generated = append(r.Input.Generated, &o.set)
 	}
-	if tree, isTree := o.Tree(); isTree && o.resource != r.Resource {
-		r.Input.IsGenerated = r.Input.IsGenerated || fileset.Exclusions{tree}.CoverPattern(read)
+	below, isBelow := strings.CutPrefix(o.Base, read.Base)
+	switch tree, isTree := o.Tree(); {
+	case !isTree || o.resource == r.Resource || read.Rest == "":
+	case fileset.Exclusions{tree}.CoverPattern(read): // also through a declared symlink
+		r.Input.WithHidden = append(r.Input.WithHidden, fileset.Pattern{Base: r.Input.Base})
+	case isBelow && !strings.Contains(below, "/."): // **/*.py is not meant for a generated .venv
+		r.Input.WithHidden = append(r.Input.WithHidden, tree)
 	}
 }
 
@@ -83,7 +125,7 @@ func (e *outputEdges) add(r entry.ReadPath, o *output, read fileset.Pattern) {
 	put := func(rank int) {
 		e[rank] = entry.Put(e[rank], r.By, append(e[rank][r.By], [2]int{r.Resource, o.resource}))
 	}
-	if disk.IsWithin(read.Base, o.Base) || o.Rest == "" && o.MayOverlap(read) {
+	if _, isTree := o.Tree(); disk.IsWithin(read.Base, o.Base) || (o.Rest == "" || !isTree) && o.MayOverlap(read) {
 		put(rankNamed)
 	}
 	if o.resource < r.Resource {
@@ -109,7 +151,7 @@ func warnOfSharedOutputs(in entry.Entries, index *outputIndex, sink *entry.Sink)
 		}
 		isWarned[o.resource] = true
 		r, subject := &in.Resources[o.resource], entry.Subject{ID: in.IDs[o.resource], Property: "generates"}
-		message := in.IDs[others[at].resource] + " may generate the same files, so each can make the other run again"
+		message := in.IDs[others[at].resource] + " may generate the same files, so each can make the other run again or fail"
 		sink.WarnValue(subject.Problem(r.Pos, message, "name separate files, or exclude the other command's pattern with !"), r.Values)
 	}
 }

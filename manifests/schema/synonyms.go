@@ -50,7 +50,7 @@ var propertySynonyms = newSynonyms(map[string]string{
 	"changed_when": "unchanged", "check_mode": "unchanged",
 	"executable": "shell", "interpreter": "shell", "limit": "timeout", "deadline": "timeout",
 	"desc": "description", "summary": "description", "comment": "description", "id": "name", "title": "name", "label": "tags", "labels": "tags",
-	"generates": "creates", "output": "creates", "outputs": "creates", "produces": "creates", "targets": "creates", "unless_exists": "creates",
+	"generates": "creates", "output": "creates", "outputs": "generates", "produces": "generates", "targets": "creates", "unless_exists": "creates",
 	"src": "source", "dest": "path", "destination": "path", "filename": "path", "perms": "mode", "permissions": "mode", "chmod": "mode", "sources": "inputs",
 	"state": "ensure", "text": "content", "body": "content", "user": "owner", "link_to": "target", "overwrite": "replace", "recursive": "recurse", "verify": "validate", "check_cmd": "validate",
 	"source": "url", "url": "source", "uri": "url", "source_hash": "checksum", "sha256": "checksum", "sha256sum": "checksum", "digest": "checksum", "extract_path": "extract_parent", "extract_to": "extract_parent",

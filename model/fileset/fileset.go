@@ -25,6 +25,9 @@ func Parse(dir, text string) Pattern {
 	if strings.ContainsAny(p.Base, wildcards) {
 		p.Base, p.Rest = doublestar.SplitPattern(p.Base)
 	}
+	if p.Rest == "**/*" || strings.HasSuffix(p.Rest, "/**/*") { // the same files as **
+		p.Rest = strings.TrimSuffix(p.Rest, "/*")
+	}
 	if !path.IsAbs(p.Base) {
 		p.Base = path.Join(dir, p.Base)
 	}
@@ -138,8 +141,8 @@ type Input struct {
 	Exclude Exclusions // empty for a plain path
 
 	// The loader sets these once it has decoded all resources.
-	Generated   []*Set // the outputs of the commands that may write a matching file, including the reader itself
-	IsGenerated bool   // another command generates its whole directory, so hidden files match too
+	Generated  []*Set    // the outputs of the commands that may write a matching file, including the reader itself
+	WithHidden []Pattern // the directory trees that other commands generate, in which hidden files match too
 }
 
 // IsSource reports whether a file that matches the pattern is neither excluded nor generated. in may be nil.

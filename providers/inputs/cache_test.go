@@ -37,7 +37,7 @@ func TestResultsAreSharedUntilSomethingMayHaveChanged(t *testing.T) {
 		for _, pattern := range []string{"*", "**", "a"} {
 			parallel.Go(func() {
 				if (sum(pattern) != before) != isNoticed {
-					t.Errorf("%s, %s: the edit must be noticed: %t", situation, pattern, isNoticed)
+					t.Errorf("%s, %s: noticed the edit = %t, want %t", situation, pattern, !isNoticed, isNoticed)
 				}
 			})
 		}

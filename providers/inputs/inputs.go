@@ -24,7 +24,7 @@ type Query struct {
 
 	Exclude    fileset.Exclusions // files and directories that no pattern matches
 	Outputs    fileset.Set        // the command's own outputs, which no pattern matches either
-	WithHidden []string           // the Patterns that match hidden files too
+	WithHidden []fileset.Pattern  // the directory trees in which patterns match hidden files too
 	AreOutputs bool               // Patterns are from `generates`: they match as in a fileset.Set, and a path may be missing
 }
 
@@ -100,8 +100,8 @@ func sumList(key []byte, files []file) string {
 // maxNamed is how many changed files are named.
 const maxNamed = 3
 
-// compare names the files that differ between two lists, both sorted by path. gone are the
-// words for a file that only last has.
+// compare names the files that differ between two lists, both sorted by path. The argument gone
+// is the phrase for a file that no longer exists, such as "is missing".
 func compare(last, now []file, gone string) (changes []string, more int) {
 	add := func(path, what string) {
 		if len(changes) == maxNamed {

@@ -56,8 +56,7 @@ func (w *walker) listFiles(expected int) (files []file, unmatched []string, err 
 		if w.AreOutputs {
 			files, err = w.walkOutput(files, pattern)
 		} else {
-			base, glob := doublestar.SplitPattern(pattern)
-			files, err = w.walk(files, base, glob, slices.Contains(w.WithHidden, text))
+			files, err = w.walkInput(files, pattern)
 		}
 		if err != nil {
 			return nil, nil, fmt.Errorf("read %ss %s: %w", w.noun(), text, err)

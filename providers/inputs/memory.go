@@ -11,8 +11,8 @@ import (
 )
 
 // Memory holds the input files of the last success of each command. It only saves
-// work and names changes: without it every content is read again, and the answer is
-// the same. It is safe for concurrent use.
+// work and names changes: without it every content is read again, and the sums are
+// the same. Outputs are then compared as a whole, and not file by file. It is safe for concurrent use.
 type Memory struct {
 	// Load returns the text that Encode returned in an earlier run, nil without one.
 	// It is called once, when a command with inputs is checked.

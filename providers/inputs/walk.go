@@ -19,6 +19,7 @@ type walker struct {
 	Query
 	dirs   map[string][]fs.DirEntry // the directories that have been read, by absolute path
 	hidden []hiddenEntry            // the entries that a pattern DIR/** has left out
+	only   []fileset.Pattern        // if not nil, the walk is limited to these directory trees
 }
 
 // dropUnrelated removes the command's own outputs from q if no pattern can match them. Commands with the same inputs and
@@ -57,7 +58,7 @@ func (w *walker) walk(files []file, base, glob string, withHidden bool) ([]file,
 		if base != "." {
 			name = strings.TrimSuffix(base, "/") + "/" + name
 		}
-		if !w.skips(name, false) {
+		if !w.skips(name, false) && !w.isOutside(name, false) {
 			files = append(files, file{path: name})
 		}
 		return nil
@@ -66,9 +67,32 @@ func (w *walker) walk(files []file, base, glob string, withHidden bool) ([]file,
 	if !withHidden {
 		options = append(options, doublestar.WithNoHidden())
 	}
-	tree := directory{FS: os.DirFS(absolute(w.Dir, base)), walker: w, base: base, notesHidden: glob == "**" && !withHidden}
+	tree := directory{FS: os.DirFS(absolute(w.Dir, base)), walker: w, base: base, notesHidden: (glob == "**" || glob == "**/*") && !withHidden}
 	err := doublestar.GlobWalk(tree, glob, add, options...)
 	return files, err
+}
+
+// walkInput adds the files that one pattern of `inputs` matches. It may add a file twice.
+func (w *walker) walkInput(files []file, pattern string) ([]file, error) {
+	base, glob := doublestar.SplitPattern(pattern)
+	files, err := w.walk(files, base, glob, false)
+	if err != nil || w.WithHidden == nil {
+		return files, err
+	}
+	generated := walker{Query: w.Query, dirs: w.dirs, only: w.WithHidden}
+	return generated.walk(files, base, glob, true)
+}
+
+// isOutside reports whether w.only leaves out the file or, with isDir, everything in the directory.
+func (w *walker) isOutside(name string, isDir bool) bool {
+	if w.only == nil {
+		return false
+	}
+	name = path.Clean(absolute(w.Dir, name))
+	if isDir {
+		return !slices.ContainsFunc(w.only, fileset.Pattern{Base: name, Rest: "**"}.MayOverlap)
+	}
+	return !(&fileset.Set{Include: w.only}).Contains(name, false)
 }
 
 // walkOutput adds the files that one item of `generates` stands for.
@@ -108,7 +132,7 @@ type directory struct {
 // ReadDir returns the entries of a directory.
 func (d directory) ReadDir(name string) ([]fs.DirEntry, error) {
 	w, dir := d.walker, path.Join(d.base, name)
-	if w.skips(dir, true) {
+	if w.skips(dir, true) || w.isOutside(dir, true) {
 		return nil, nil
 	}
 	key := absolute(w.Dir, dir)

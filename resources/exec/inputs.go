@@ -38,7 +38,7 @@ type InputQuery struct {
 
 	Exclude    fileset.Exclusions // files and directories that no pattern matches
 	Outputs    fileset.Set        // the command's own outputs, which no pattern matches either
-	WithHidden []string           // the Patterns that match hidden files too
+	WithHidden []fileset.Pattern  // the directory trees in which patterns match hidden files too
 	AreOutputs bool               // Patterns are from `generates`: they match as in a fileset.Set, and a path may be missing
 }
 

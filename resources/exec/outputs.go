@@ -8,10 +8,11 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/fileset"
 )
 
 // A command with `generates` appends a digest of its outputs to the three digests in its LastState. That state outlasts a
-// kill (About.KeepsState) and some failures, so that a retry still recognises a damaged output. Ask.Unfinished then shows
+// kill (About.KeepsState) and a failure, so that a retry still recognises a damaged output. Ask.Unfinished then shows
 // that the state is not from the latest attempt.
 
 var generatesProperty = model.Property{
@@ -51,11 +52,34 @@ func (i *inputs) decodeOutputs(b *model.Body) {
 	}
 	set := i.outputs.resolve(i.cwd)
 	b.Footprint.Generates = &set
+	i.refuseGeneratedInputs(b, &set)
 	for _, p := range set.Include {
 		if set.Contains(p.Base, true) {
 			b.Makes = append(b.Makes, p.Base)
 		}
 	}
+}
+
+// refuseGeneratedInputs refuses a pattern under `inputs` that can match only the command's own outputs. An edited source
+// would count as a damaged output.
+func (i *inputs) refuseGeneratedInputs(b *model.Body, outputs *fileset.Set) {
+	for _, text := range i.patterns {
+		p := fileset.Parse(i.cwd, text)
+		isCovered := slices.Contains(outputs.Include, p) && outputs.Exclude == nil || outputs.Contains(p.Base, true)
+		if p.Rest != "" && isCovered {
+			b.Refuse("generates", fmt.Sprintf("it includes every file of the input %q", text),
+				"name only the files that the command creates; a command that edits its inputs needs no generates")
+		}
+	}
+}
+
+// listOutputTexts returns the items of `generates` for the digest of the command. After an edit of the list, the outputs
+// cannot be compared with the last success.
+func (i *inputs) listOutputTexts() []string {
+	if !i.hasOutputs() {
+		return nil
+	}
+	return slices.Concat([]string{"generates"}, i.outputs.patterns, []string{"!"}, i.outputs.excluded)
 }
 
 // isRelocatable reports whether the command's directory counts relative to the manifest.
@@ -141,7 +165,7 @@ func (i *inputs) beginBuild(ctx context.Context, dir, lastState string, isRepair
 }
 
 // verify reads the outputs after the command, and returns why the attempt has failed, or nil. failure is the command's own
-// error. If a damaged output may remain, verify keeps the previous state in effect.
+// error. verify keeps the previous state in effect, for the case of a failure.
 func (b *build) verify(ctx context.Context, effect *model.Effect, failure error) error {
 	if b == nil {
 		return failure
@@ -149,7 +173,7 @@ func (b *build) verify(ctx context.Context, effect *model.Effect, failure error)
 	var err error
 	b.after, err = b.inputs.readOutputs(ctx, b.dir)
 	unrepaired := b.listUnrepaired()
-	if b.lastSum != "" && (err != nil || len(unrepaired) > 0) {
+	if b.lastSum != "" {
 		effect.LastState = b.lastState
 	}
 	switch {
@@ -160,8 +184,8 @@ func (b *build) verify(ctx context.Context, effect *model.Effect, failure error)
 	case len(b.after.Unmatched) > 0:
 		return fmt.Errorf("it did not generate %s", model.ListPaths(b.after.Unmatched))
 	case b.isRepair && len(unrepaired) > 0:
-		effect.Notes = append(effect.Notes, "its outputs differ from its last success; delete them and apply again, "+
-			"or exclude the files that it does not write with ! under generates")
+		effect.Notes = append(effect.Notes, "its outputs differ from its last success; if the command does not write such a file, "+
+			"exclude it with ! under generates; otherwise delete the outputs and apply again")
 		return fmt.Errorf("it did not restore %s", model.ListPaths(unrepaired))
 	}
 	return nil

@@ -60,10 +60,8 @@ func (i *inputs) newQuery(dir string, creates []string, key []byte) InputQuery {
 		ID: i.ref.String(), Dir: dir, Patterns: i.patterns, Except: creates, Key: key,
 		Exclude: parsePatterns(dir, i.excluded), Outputs: i.outputs.resolve(dir),
 	}
-	for n, in := range i.resolved {
-		if in.IsGenerated {
-			q.WithHidden = append(q.WithHidden, i.patterns[n])
-		}
+	for _, in := range i.resolved {
+		q.WithHidden = append(q.WithHidden, in.WithHidden...)
 	}
 	return q
 }
@@ -71,7 +69,7 @@ func (i *inputs) newQuery(dir string, creates []string, key []byte) InputQuery {
 // listLent returns the inputs for Site.Lend. Lend expands only plain patterns, so it gets the paths of the files if
 // exclusions or hidden files matter.
 func (i *inputs) listLent(ctx context.Context, cmd *model.Command) ([]string, error) {
-	isPlain := len(i.excluded) == 0 && !slices.ContainsFunc(i.resolved, func(in fileset.Input) bool { return in.IsGenerated })
+	isPlain := len(i.excluded) == 0 && !slices.ContainsFunc(i.resolved, func(in fileset.Input) bool { return in.WithHidden != nil })
 	if isPlain || cmd.User == nil {
 		return i.patterns, nil
 	}

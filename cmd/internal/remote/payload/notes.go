@@ -118,7 +118,7 @@ func (p *Payload) noteHeld(found *inspection, pack *site.Pack) (notes model.Prob
 	for _, name := range slices.Sorted(maps.Keys(pack.Held)) {
 		fate := pack.Held[name]
 		at := slices.IndexFunc(readers, func(r reader) bool { return r.misses(name, fate) })
-		if at >= 0 && (fate != site.Key || !p.hasKeyBeside(name, pack)) {
+		if at >= 0 && !found.IsGenerated(filepath.Join(p.site.Dir, name)) && (fate != site.Key || !p.hasKeyBeside(name, pack)) {
 			missed[fate], by[fate] = append(missed[fate], name), readers[at].Resource
 		}
 	}

@@ -225,3 +225,13 @@ func (s *Site) listPruningTypes() (folders []string) {
 	}
 	return folders
 }
+
+// IsGenerated reports whether a command has the local file or directory under `generates`. in.Manifest must not be nil.
+func (in *Inspection) IsGenerated(path string) bool {
+	for n := range in.Manifest.Resources {
+		if outputs := in.Manifest.Resources[n].Footprint.Generates; outputs.Contains(elsewhere+path, false) || outputs.Contains(elsewhere+path, true) {
+			return true
+		}
+	}
+	return false
+}
