@@ -50,6 +50,25 @@ func (l *loaded) takeOutFacts() {
 			}
 		}
 	}
+	l.refuseWantedInside(all)
+}
+
+// refuseWantedInside refuses a fact inside a pair if only a top-level key, such as `checks`, uses it. It would be read after
+// the closer. all includes the facts.
+func (l *loaded) refuseWantedInside(all []model.Resource) {
+	for n := range all {
+		closer := &all[n]
+		if !closer.IsCloser() {
+			continue
+		}
+		for _, id := range closer.Pair.Facts {
+			if slices.Contains(l.env.WantedFacts(), id) && l.env.FactFailure(id) == nil && l.manifest.MapFactUsers()[id] == nil {
+				message := "it depends on " + closer.Pair.Opener + ", but no resource uses it, so it would be read after " + closer.ID()
+				l.sink.Refuse(entry.Subject{ID: id}.Problem(all[slices.Index(l.entries.IDs, id)].Pos, message,
+					"let the fact require "+closer.ID()+"; a step can save the value to a file"))
+			}
+		}
+	}
 }
 
 // markNeeded reports, by resource index, which facts must still be read for a resource or a top-level key.

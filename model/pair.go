@@ -9,17 +9,18 @@ type CommandPair struct {
 	Facts  []string // ids of the declared facts that are inside by the same rule
 }
 
-// ListAwaitedFacts returns the ids of the unread facts that an enabled resource uses, unless one of its facts has failed.
-func (m *Manifest) ListAwaitedFacts() map[string]bool {
-	ids := map[string]bool{}
+// MapFactUsers returns, by the id of an unread fact, the indexes of the enabled resources that use it. It omits a resource
+// if one of its facts has failed.
+func (m *Manifest) MapFactUsers() map[string][]int {
+	users := map[string][]int{}
 	for n := range m.Resources {
 		if w, ok := m.Resources[n].Spec.(*Waiting); ok && w.Err == nil && m.Resources[n].Off == "" {
 			for _, id := range w.Facts {
-				ids[id] = true
+				users[id] = append(users[id], n)
 			}
 		}
 	}
-	return ids
+	return users
 }
 
 // IsOpener reports whether another command names r under `closes`.

@@ -29,7 +29,7 @@ func (d *decoder) addScheduling(body *model.Body, n int) {
 	case name == "undo":
 		refuse(name, "an undo does not take back a command with closes", "write undo: skip, or leave it out")
 	case name != "":
-		refuse(name, "a command with closes runs whenever its opener has run", "drop "+name+"; onlyif and unless can skip it")
+		refuse(name, "a command with closes runs whenever its opener has run", "drop "+name)
 	}
 	refs := body.Each(entry.Closes)
 	if len(refs) != 1 {

@@ -15,7 +15,7 @@ type closing struct {
 	model.Spec
 	isOpen bool // the opener has run, in this run or an earlier run, or a plan expects it to
 	reason string
-	early  *model.Result // see settleInner
+	early  *model.Result // see recordEarlyClose
 }
 
 // Check lets the closer's own guards decide, if the pair is open or the closer is refreshed.
@@ -114,7 +114,7 @@ func (w *walk) actAsCloser(ctx context.Context, t Task, act Act) (model.Result, 
 		}
 		o := rest(late, stage)
 		if ctx.Err() != nil && o.Status == model.Failed && o.Signal == "SIGKILL" { // by the second signal
-			o.Ignored = false
+			o.Ignored, o.Causes = false, nil
 			endWith(&o, model.Interrupted, context.Cause(ctx))
 		}
 		return o
@@ -213,9 +213,9 @@ func (w *walk) listOwedClosers(p *pair) (tasks []Task) {
 
 // closeFirst returns the work of an opener, preceded by the result of listOwedClosers. checked is the opener's result so
 // far. The opener fails if its own closer does. A failed inner closer gets another attempt once this pair is open again.
-func (w *walk) closeFirst(closers []Task, checked model.Result, open Rest) Rest {
+func (w *walk) closeFirst(spec *opening, checked model.Result, open Rest) Rest {
 	return func(ctx context.Context, stage model.Stage) model.Result {
-		for _, t := range closers {
+		for _, t := range spec.owedClosers {
 			o, p := w.closeEarly(ctx, t, stage), w.pairOf(t.Index)
 			switch isOwn := p.Opener == checked.ID; {
 			case isOwn && o.Blocks():
@@ -223,15 +223,38 @@ func (w *walk) closeFirst(closers []Task, checked model.Result, open Rest) Rest 
 				checked.Output, checked.Truncated = o.Output, o.Truncated
 				endWith(&checked, o.Status, fmt.Errorf("not started, because the outstanding cleanup %s did not succeed: %s", o.ID, o.Reason))
 				return checked
-			case !isOwn && !o.Blocks():
-				w.settleInner(p, &o)
+			case isOwn && w.staysClosed(ctx, spec, &checked), !isOwn && !o.Blocks():
+				w.recordEarlyClose(p, &o)
 			}
+		}
+		if checked.Status != model.NotReached { // the recheck has decided
+			return checked
 		}
 		return open(ctx, stage)
 	}
 }
 
-// closeEarly runs a closer before its turn, as a part of the opener with this stage. The result has its output only if a
+// staysClosed performs the recheck of an opener, if it has one. If the guards skip the opener again, or fail, it completes
+// the result in checked, and returns true.
+func (w *walk) staysClosed(ctx context.Context, spec *opening, checked *model.Result) bool {
+	if spec.recheck == nil {
+		return false
+	}
+	switch d, err := spec.Spec.Check(ctx, *spec.recheck); {
+	case err != nil:
+		endWith(checked, model.Failed, err)
+	case d.Act:
+		return false
+	default:
+		checked.Status, checked.Reason, checked.Causes, checked.Guards = model.Stable, d.Reason, d.Causes, d.Guards
+		checked.Settles = spec.recheck.Refresh == model.Yes
+	}
+	ended := model.Record{Kind: model.RecordEnded, Run: w.plan.Run, ID: checked.ID, End: model.EndNothing} // its begin is in the journal
+	checked.Stop = w.opts.Journal.Append([]model.Record{ended}, false)
+	return true
+}
+
+// closeEarly runs a closer before its turn. Its process is recorded under the opener. The result has its output only if a
 // report may show it.
 func (w *walk) closeEarly(ctx context.Context, t Task, opener model.Stage) model.Result {
 	o, rest := w.actAsCloser(ctx, t, Apply)
@@ -244,9 +267,9 @@ func (w *walk) closeEarly(ctx context.Context, t Task, opener model.Stage) model
 	return o
 }
 
-// settleInner records that the closer of p has run before its turn, with result o. It stays owed if it has subscribers,
+// recordEarlyClose records that the closer of p has run before its turn, with result o. It stays owed if it has subscribers,
 // because only a run in its own turn refreshes them. The worker may write to p, because its readers wait for the opener.
-func (w *walk) settleInner(p *pair, o *model.Result) {
+func (w *walk) recordEarlyClose(p *pair, o *model.Result) {
 	r := &w.m.Resources[p.closer]
 	settled := model.Record{Kind: model.RecordSettled, Run: w.plan.Run, ID: r.ID(), Alias: r.AliasID()}
 	if !r.Publishes() && w.opts.Journal.Append([]model.Record{settled}, false) == nil {

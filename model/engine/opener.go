@@ -27,7 +27,7 @@ type opening struct {
 // step is a resource that an opener checks for work before that resource's turn.
 type step struct {
 	Task
-	isSkipped     bool // it will not run, because of a failed dependency or cannotRun
+	isSkipped     bool // see cannotRun
 	followsChange bool // a plan expects a dependency to change before the opener
 }
 
@@ -36,23 +36,20 @@ func (w *walk) adaptOpener(p *pair, t Task) Task {
 		return t
 	}
 	t.Stray = cmp.Or(t.Stray, w.findStrayInside(p))
-	facts := slices.DeleteFunc(slices.Clone(p.Facts), func(id string) bool { return !w.pairs.awaitedFacts[id] })
-	t.Resource = withSpec(t.Resource, &opening{Spec: t.Resource.Spec, steps: w.listSteps(p), owedClosers: w.listOwedClosers(p), facts: facts})
+	steps := w.listSteps(p)
+	t.Resource = withSpec(t.Resource, &opening{Spec: t.Resource.Spec, steps: steps, owedClosers: w.listOwedClosers(p), facts: w.listNeededFacts(p, steps)})
 	return t
 }
 
 // listSteps describes the resources of p.ahead, from the results that are known when the opener has its turn.
 func (w *walk) listSteps(p *pair) (steps []step) {
 	isSkipped := map[int]bool{}
-	blocks := func(on int) bool {
-		return isSkipped[on] || w.results[on].Status != model.NotReached && w.results[on].Blocks()
-	}
 	isChanging := func(e model.Edge) bool { return w.results[e.On].Pending || w.nodes[e.On].pending >= 0 }
 	// The opener's own node.pending includes its turns, which only some of the steps depend on.
 	openerFollowsChange := slices.ContainsFunc(w.m.Resources[p.opener].Upstream, isChanging)
 	for _, n := range p.ahead {
 		s := step{Task: w.taskAhead(n)}
-		isSkipped[n] = len(w.m.ListNeeded(n, blocks, nil)) > 0 || w.cannotRun(&s.Task)
+		isSkipped[n] = w.cannotRun(&s.Task, isSkipped)
 		s.isSkipped = isSkipped[n]
 		if w.mustClose(n) && slices.Contains(w.pairs.around[n], p) { // it runs despite failures, and may need this pair
 			s.Ask.Refresh, s.isSkipped = model.Yes, false
@@ -63,8 +60,26 @@ func (w *walk) listSteps(p *pair) (steps []step) {
 	return steps
 }
 
-// cannotRun reports whether a fact of the resource has failed, or Act will skip it.
-func (w *walk) cannotRun(t *Task) bool {
+// listNeededFacts returns the ids of the unread facts inside p that have a user which can still run.
+func (w *walk) listNeededFacts(p *pair, steps []step) []string {
+	isSkipped := map[int]bool{}
+	for i := range steps {
+		isSkipped[steps[i].Index] = steps[i].isSkipped
+	}
+	isSkipped[p.closer] = slices.ContainsFunc(p.inside, func(n int) bool { return isSkipped[n] }) // it passes the failure on
+	canRun := func(n int) bool { return !w.cannotRun(new(w.taskAhead(n)), isSkipped) }
+	return slices.DeleteFunc(slices.Clone(p.Facts), func(id string) bool { return !slices.ContainsFunc(w.pairs.factUsers[id], canRun) })
+}
+
+// cannotRun reports whether a dependency or a fact of the resource has failed, or Act will skip it. isSkipped has the same
+// answer for dependencies that have not had their turn.
+func (w *walk) cannotRun(t *Task, isSkipped map[int]bool) bool {
+	blocks := func(on int) bool {
+		return isSkipped[on] || w.results[on].Status != model.NotReached && w.results[on].Blocks()
+	}
+	if len(w.m.ListNeeded(t.Index, blocks, nil)) > 0 {
+		return true
+	}
 	waiting, _ := t.Resource.Spec.(*model.Waiting)
 	return waiting != nil && waiting.Err != nil || w.opts.Skips != nil && w.opts.Skips(t)
 }
@@ -99,6 +114,7 @@ func (o *opening) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 	if len(work.due) > 0 || ask.Refresh == model.Yes {
 		d, err = o.Spec.Check(ctx, ask)
 		if err == nil && !d.Act && o.owedClosers != nil {
+			ask.Recall = nil // the cached answers would be from before the cleanup
 			d, o.recheck = model.Decision{Act: true, MayChange: true, Read: d.Read}, &ask
 		}
 	}
@@ -112,17 +128,6 @@ func (o *opening) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 	d.InputSum = strings.Join(work.inputSums, " ")
 	d.Reversal = &model.Reversal{}
 	return d, err
-}
-
-// Run runs the command, unless the guards skip it in a recheck.
-func (o *opening) Run(ctx context.Context, stage model.Stage) (model.Effect, error) {
-	if ask := o.recheck; ask != nil {
-		o.recheck = nil // not before a second attempt
-		if d, err := o.Spec.Check(ctx, *ask); err != nil || !d.Act {
-			return model.Effect{Unchanged: true, Reason: d.Reason}, err
-		}
-	}
-	return o.Spec.Run(ctx, stage)
 }
 
 // explain returns why the opener runs. d is the decision of its own Check.

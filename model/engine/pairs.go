@@ -20,7 +20,7 @@ type pairs struct {
 	around   map[int][]*pair // by resource, the pairs that it is inside
 	position []int           // by resource, its position in Manifest.Order
 
-	awaitedFacts map[string]bool
+	factUsers map[string][]int
 }
 
 // pair is a model.CommandPair with the indexes of its selected resources.
@@ -33,7 +33,7 @@ type pair struct {
 	owed   []model.OwedRefresh // not empty while an earlier run's cleanup is outstanding
 
 	isDeferred bool          // see defersCloser
-	early      *model.Result // see settleInner
+	early      *model.Result // see recordEarlyClose
 }
 
 // findPairs fills w.pairs, and adds the turns that make each opener's decision independent of the number of jobs.
@@ -42,7 +42,7 @@ func (w *walk) findPairs() {
 		return
 	}
 	w.pairs = pairs{of: map[*model.CommandPair]*pair{}, around: map[int][]*pair{}, position: make([]int, len(w.nodes))}
-	w.pairs.awaitedFacts = w.m.ListAwaitedFacts()
+	w.pairs.factUsers = w.m.MapFactUsers()
 	index := make(map[string]int, len(w.nodes))
 	for at, n := range w.m.Order {
 		w.pairs.position[n] = at
@@ -173,7 +173,7 @@ func (w *walk) act(ctx context.Context, t Task) (model.Result, Rest) {
 		return failed(t.Resource, o, errors.New("it became due only after "+t.idleOpener+" had found no work: apply again")), nil
 	}
 	if spec, ok := t.Resource.Spec.(*opening); ok && rest != nil {
-		rest = w.closeFirst(spec.owedClosers, o, rest)
+		rest = w.closeFirst(spec, o, rest)
 	}
 	return o, rest
 }

@@ -46,6 +46,9 @@ var pairCases = []struct {
 	{"the opener's guard decides after the owed closer", "down: {creates: down}; step: {require: #down}; up: {closes: #down}", []pairRun{
 		{killAt: "step", ran: "down step", owed: "up"}, {ran: "up down step up"},
 	}},
+	{"the owed closer runs once if the guard still skips the opener", "down: {creates: a}; a: {require: #down}; b: {require: #a}; up: {closes: #down}", []pairRun{
+		{fails: "up", ran: "down a b up", owed: "up"}, {ran: "up a b"}, {ran: "a b"},
+	}},
 	{"an owed closer follows an earlier fail_fast", "lint: {}; " + deployment, []pairRun{
 		{killAt: "migrate", ran: "lint down migrate", owed: "up"}, {fails: "lint", failFast: true, ran: "lint up"},
 	}},
@@ -56,7 +59,7 @@ var pairCases = []struct {
 		{fails: "up", ran: "login down migrate up logout", owed: "up"}, {ran: "login up logout"},
 	}},
 	{"pairs close in reverse order", twoServers, []pairRun{{ran: "db cache test stop-cache stop-db"}, {}}},
-	{"a failed opener spares the next", twoServers, []pairRun{{fails: "db", ran: "db stop-db"}}},
+	{"a failed opener skips the next opener", twoServers, []pairRun{{fails: "db", ran: "db stop-db"}}},
 	{"an indirect dependent is inside, unless it depends on the closer", deployment + "; seed: {require: #migrate}; tell: {require: [#seed, #smoke]}", []pairRun{
 		{ran: "down migrate seed up smoke tell"}, {ran: "down seed up smoke tell"},
 	}},
@@ -70,7 +73,7 @@ var pairCases = []struct {
 	}},
 	{"a guarded step counts as work", "down: {}; step: {onlyif: x, require: #down}; up: {closes: #down}", []pairRun{{ran: "down up"}}},
 	{"the opener's guard decides", "down: {onlyif: x}; step: {require: #down}; up: {closes: #down}", []pairRun{{ran: "step"}}},
-	{"the closer's guard settles it", "down: {}; step: {require: #down}; up: {closes: #down, onlyif: x}", []pairRun{{ran: "down step"}}},
+	{"the closer's guard clears the owed cleanup", "down: {}; step: {require: #down}; up: {closes: #down, onlyif: x}", []pairRun{{ran: "down step"}}},
 	{"a probe follows each opening, and causes none", deployment + "; probe: {subscribe: #down, refreshonly: true, before: #migrate}", []pairRun{
 		{ran: "down probe migrate up smoke"}, {ran: "smoke"},
 	}},
@@ -90,7 +93,7 @@ func TestPairs(t *testing.T) {
 		t.Run(row.name, func(t *testing.T) {
 			t.Parallel()
 			for _, jobs := range []int{1, 4} {
-				if jobs > 1 && strings.HasPrefix(row.commands, "lint") { // lint has no place in the order
+				if jobs > 1 && strings.HasPrefix(row.commands, "lint") { // lint is unordered with several jobs
 					continue
 				}
 				s, m := loadSite(t, row.commands)

@@ -1,7 +1,6 @@
-- file: [/tmp/x: {}]
 - exec:
     - a: {inputs: x}
-    - b: {refreshonly: true, subscribe: file#/tmp/x}
+    - b: {refreshonly: true, subscribe: exec#a}
     - c: {undo: again}
     - unused: {undo: skip}
     - step: {require: [exec#a, exec#b, exec#c], when: false}
@@ -11,5 +10,4 @@
     - end-unused: {closes: exec#unused}
     - second: {closes: exec#a}
     - of-closer: {closes: exec#end-a}
-    - of-file: {closes: file#/tmp/x}
     - of-pattern: {closes: exec#end-*}

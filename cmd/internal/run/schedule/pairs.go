@@ -14,7 +14,7 @@ func (s *Schedule) mapPairFacts() map[int][]string {
 	if s.Input.IsPlan || len(s.Input.Unread) == 0 || !slices.ContainsFunc(m.Order, func(n int) bool { return m.Resources[n].Pair != nil }) {
 		return nil
 	}
-	position, isAwaited := map[string]int{}, m.ListAwaitedFacts()
+	position, users := map[string]int{}, m.MapFactUsers()
 	for at, n := range m.Order {
 		position[m.Resources[n].ID()] = at
 	}
@@ -30,7 +30,7 @@ func (s *Schedule) mapPairFacts() map[int][]string {
 	for at, n := range m.Order {
 		r := &m.Resources[n]
 		if _, isDone := s.Input.Done[r.ID()]; r.Pair != nil && !isDone {
-			facts[n] = slices.DeleteFunc(listPairFacts(m, r, position), func(id string) bool { return !isAwaited[id] || readableAt[id] > at })
+			facts[n] = slices.DeleteFunc(listPairFacts(m, r, position), func(id string) bool { return users[id] == nil || readableAt[id] > at })
 		}
 	}
 	return facts
