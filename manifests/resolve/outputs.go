@@ -13,7 +13,7 @@ import (
 // The ranks of a dependency on a command with `generates`. Wide patterns such as **/*.go may overlap with any directory,
 // and so cause cycles. Adding the ranks in this order drops only the least likely dependencies of a cycle.
 const (
-	rankNamed   = iota // the reader starts in the output, or matches its exact path or its pattern of files
+	rankNamed   = iota // the reader starts in the output, or matches its exact path or its file extension
 	rankEarlier        // the patterns may overlap, and the command comes first in the manifest
 	rankLater
 	ranks
@@ -50,25 +50,37 @@ func addOutputs(in entry.Entries, links *declaredLinks, sink *entry.Sink) {
 	warnOfDeclaredOutputs(in, index, sink)
 }
 
-// join adds the dependencies to the resources. It adds a note where only a wide pattern reverses the manifest's order.
+// join adds the dependencies to the resources. It adds a note to a command if only wide patterns decide its order with a
+// later command, because that order is a guess.
 func (e *outputEdges) join(in entry.Entries, sink *entry.Sink) {
-	known := make([]int, len(in.Resources)) // the number of each resource's dependencies before the last rank
-	for _, byKind := range e {
-		for n := range known {
-			known[n] = len(in.Resources[n].Upstream)
-		}
+	certain := make([]int, len(in.Resources)) // the number of each resource's dependencies after rankNamed
+	for rank, byKind := range e {
 		for _, by := range []model.EdgeKind{model.ByObject, model.BySource, model.ByInputs} {
 			joinImplied(in.Resources, byKind[by], by)
 		}
-	}
-	for n := range known {
-		r := &in.Resources[n]
-		if added := r.Upstream[known[n]:]; len(added) > 0 && added[0].By == model.ByInputs {
-			later := in.IDs[added[0].On]
-			sink.Note(entry.Subject{ID: in.IDs[n], Property: "inputs"}.Problem(r.Pos,
-				"it waits for "+later+", which is written later, because a pattern may match that command's outputs",
-				"exclude them with !, or state the order with require"))
+		for n := 0; rank == rankNamed && n < len(certain); n++ {
+			certain[n] = len(in.Resources[n].Upstream)
 		}
+	}
+	isGuessed := map[[2]int]bool{}
+	for n := range certain {
+		for _, edge := range in.Resources[n].Upstream[certain[n]:] {
+			isGuessed[[2]int{n, edge.On}] = true
+		}
+	}
+	isNoted := map[int]bool{}
+	for _, edge := range e[rankLater][model.ByInputs] {
+		reader, later := edge[0], edge[1]
+		if isNoted[reader] || !isGuessed[edge] && !isGuessed[[2]int{later, reader}] {
+			continue
+		}
+		isNoted[reader] = true
+		message := "it runs before " + in.IDs[later] + ", although each may read the other's outputs"
+		if isGuessed[edge] {
+			message = "it waits for " + in.IDs[later] + ", which is declared later, because a pattern may match that command's outputs"
+		}
+		subject := entry.Subject{ID: in.IDs[reader], Property: "inputs"}
+		sink.Note(subject.Problem(in.Resources[reader].Pos, message, "exclude them with !, or state the order with require"))
 	}
 }
 
@@ -110,12 +122,15 @@ func (o *output) markGenerated(r entry.ReadPath, read fileset.Pattern) {
 	if !o.isOff {
 		r.Input.Generated = append(r.Input.Generated, &o.set)
 	}
-	below, isBelow := strings.CutPrefix(o.Base, read.Base)
+	below := strings.TrimPrefix(o.Base, read.Base)
+	if disk.IsWithin(read.Base, o.Base) {
+		below = ""
+	}
 	switch tree, isTree := o.Tree(); {
 	case !isTree || o.resource == r.Resource || read.Rest == "":
 	case fileset.Exclusions{tree}.CoverPattern(read): // also through a declared symlink
 		r.Input.WithHidden = append(r.Input.WithHidden, fileset.Pattern{Base: r.Input.Base})
-	case isBelow && !strings.Contains(below, "/."): // **/*.py is not meant for a generated .venv
+	case !strings.Contains(below+"/"+o.Rest, "/."): // **/*.py is not meant for a generated .venv
 		r.Input.WithHidden = append(r.Input.WithHidden, tree)
 	}
 }
@@ -125,7 +140,9 @@ func (e *outputEdges) add(r entry.ReadPath, o *output, read fileset.Pattern) {
 	put := func(rank int) {
 		e[rank] = entry.Put(e[rank], r.By, append(e[rank][r.By], [2]int{r.Resource, o.resource}))
 	}
-	if _, isTree := o.Tree(); disk.IsWithin(read.Base, o.Base) || (o.Rest == "" || !isTree) && o.MayOverlap(read) {
+	_, isTree := o.Tree()
+	hasSuffix := !isTree && !strings.HasSuffix(o.Rest, "*") // such as gen/*.go
+	if disk.IsWithin(read.Base, o.Base) || (o.Rest == "" || hasSuffix) && o.MayOverlap(read) {
 		put(rankNamed)
 	}
 	if o.resource < r.Resource {

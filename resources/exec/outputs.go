@@ -3,9 +3,11 @@ package exec
 import (
 	"context"
 	"fmt"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/fileset"
@@ -113,13 +115,17 @@ func (i *inputs) readOutputs(ctx context.Context, dir string) (InputFiles, error
 	})
 }
 
+// failedMark follows the LastState of a build whose latest attempt has failed. Its next success counts as a change, because
+// an ignored failure owes no refresh.
+const failedMark = "?"
+
 // splitState splits a LastState into the result of inputState.text and the digest of the outputs, which may be "".
 func splitState(state string) (inputs, outputs string) {
 	if strings.Count(state, " ") != 3 {
 		return state, ""
 	}
 	at := strings.LastIndexByte(state, ' ')
-	return state[:at], state[at+1:]
+	return state[:at], strings.TrimSuffix(state[at+1:], failedMark)
 }
 
 // compareOutputs returns why a command with unchanged inputs has to run, or "".
@@ -151,6 +157,7 @@ type build struct {
 	lastSum       string // the digest of the outputs in lastState
 	isRepair      bool   // the outputs are the only reason for the attempt
 	before, after InputFiles
+	differing     map[string]time.Time // the modification times of the outputs that differed before the attempt, by path
 }
 
 // beginBuild reads the outputs before the command starts. It returns nil for a command without `generates`.
@@ -160,12 +167,30 @@ func (i *inputs) beginBuild(ctx context.Context, dir, lastState string, isRepair
 	}
 	b := &build{inputs: i, dir: dir, lastState: lastState, isRepair: isRepair}
 	_, b.lastSum = splitState(lastState)
-	b.before, _ = i.readOutputs(ctx, dir) // unreadable outputs count as different, and the command may replace them
+	b.before, _ = i.readOutputs(ctx, dir)                                 // unreadable outputs count as different, and the command may replace them
+	if isRepair && b.before.Sum != "" && b.before.Compared == b.lastSum { // the list of files is only a cache, and may be missing
+		b.differing = map[string]time.Time{}
+		for name := range b.before.ListDiffering() {
+			b.differing[name] = b.readModTime(name)
+		}
+	}
 	return b
 }
 
+// readModTime returns the modification time of an output, or the zero time if it is unreadable.
+func (b *build) readModTime(name string) time.Time {
+	if !filepath.IsAbs(name) {
+		name = filepath.Join(b.dir, name)
+	}
+	info, err := os.Stat(name)
+	if err != nil {
+		return time.Time{}
+	}
+	return info.ModTime()
+}
+
 // verify reads the outputs after the command, and returns why the attempt has failed, or nil. failure is the command's own
-// error. verify keeps the previous state in effect, for the case of a failure.
+// error. It copies the previous state to effect.LastState, which a success replaces.
 func (b *build) verify(ctx context.Context, effect *model.Effect, failure error) error {
 	if b == nil {
 		return failure
@@ -174,7 +199,7 @@ func (b *build) verify(ctx context.Context, effect *model.Effect, failure error)
 	b.after, err = b.inputs.readOutputs(ctx, b.dir)
 	unrepaired := b.listUnrepaired()
 	if b.lastSum != "" {
-		effect.LastState = b.lastState
+		effect.LastState = strings.TrimSuffix(b.lastState, failedMark) + failedMark
 	}
 	switch {
 	case failure != nil:
@@ -184,7 +209,7 @@ func (b *build) verify(ctx context.Context, effect *model.Effect, failure error)
 	case len(b.after.Unmatched) > 0:
 		return fmt.Errorf("it did not generate %s", model.ListPaths(b.after.Unmatched))
 	case b.isRepair && len(unrepaired) > 0:
-		effect.Notes = append(effect.Notes, "its outputs differ from its last success; if the command does not write such a file, "+
+		effect.Notes = append(effect.Notes, "its outputs differ from its last success; if the command does not write that file, "+
 			"exclude it with ! under generates; otherwise delete the outputs and apply again")
 		return fmt.Errorf("it did not restore %s", model.ListPaths(unrepaired))
 	}
@@ -192,21 +217,20 @@ func (b *build) verify(ctx context.Context, effect *model.Effect, failure error)
 }
 
 // listUnrepaired returns the outputs that differ from the last success, and that the command has left as it found them.
-// A tool such as make takes a damaged file for up to date.
+// A tool such as make takes a damaged file for up to date. A file that was rewritten with the same content, such as a
+// commit id, is a new result.
 func (b *build) listUnrepaired() (paths []string) {
 	if slices.Contains([]string{b.lastSum, b.before.Sum, b.after.Sum}, "") || b.before.Sum == b.lastSum {
 		return nil
 	}
-	if b.before.Compared == b.lastSum { // the list of files is only a cache, and may be missing
-		after := b.after.ListDiffering()
-		for name, digest := range b.before.ListDiffering() {
-			if after[name] == digest {
-				paths = append(paths, name)
-			}
-		}
-	}
-	if len(paths) == 0 && b.after.Sum == b.before.Sum {
+	if len(b.differing) == 0 && b.after.Sum == b.before.Sum {
 		return b.inputs.outputs.patterns
+	}
+	before, after := b.before.ListDiffering(), b.after.ListDiffering()
+	for name, modified := range b.differing {
+		if after[name] == before[name] && b.readModTime(name).Equal(modified) {
+			paths = append(paths, name)
+		}
 	}
 	slices.Sort(paths)
 	return paths
@@ -220,7 +244,7 @@ func (b *build) record(effect *model.Effect) {
 	}
 	b.after.Remember()
 	effect.LastState += " " + b.after.Sum
-	if b.after.Sum == b.before.Sum && b.after.Sum == b.lastSum {
+	if b.after.Sum == b.before.Sum && b.after.Sum == b.lastSum && !strings.HasSuffix(b.lastState, failedMark) {
 		effect.Unchanged = true
 		effect.Reason = "it ran, and its outputs are the same"
 	}
