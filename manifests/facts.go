@@ -63,9 +63,9 @@ func (l *loaded) refuseWantedInside(all []model.Resource) {
 		}
 		for _, id := range closer.Pair.Facts {
 			if slices.Contains(l.env.WantedFacts(), id) && l.env.FactFailure(id) == nil && l.manifest.MapFactUsers()[id] == nil {
-				message := "it depends on " + closer.Pair.Opener + ", but no resource uses it, so it would be read after " + closer.ID()
+				message := "it depends on " + closer.Pair.Opener + ", but no enabled resource uses it, so it would be read after " + closer.ID()
 				l.sink.Refuse(entry.Subject{ID: id}.Problem(all[slices.Index(l.entries.IDs, id)].Pos, message,
-					"let the fact require "+closer.ID()+"; a step can save the value to a file"))
+					"let a step save the value to a file, and read that file with require: "+closer.ID()))
 			}
 		}
 	}

@@ -211,7 +211,7 @@ func (w *walk) listOwedClosers(p *pair) (tasks []Task) {
 	return tasks
 }
 
-// closeFirst returns the work of an opener, preceded by the result of listOwedClosers. checked is the opener's result so
+// closeFirst returns the work of an opener, preceded by spec.owedClosers. checked is the opener's result so
 // far. The opener fails if its own closer does. A failed inner closer gets another attempt once this pair is open again.
 func (w *walk) closeFirst(spec *opening, checked model.Result, open Rest) Rest {
 	return func(ctx context.Context, stage model.Stage) model.Result {
@@ -223,12 +223,14 @@ func (w *walk) closeFirst(spec *opening, checked model.Result, open Rest) Rest {
 				checked.Output, checked.Truncated = o.Output, o.Truncated
 				endWith(&checked, o.Status, fmt.Errorf("not started, because the outstanding cleanup %s did not succeed: %s", o.ID, o.Reason))
 				return checked
-			case isOwn && w.staysClosed(ctx, spec, &checked), !isOwn && !o.Blocks():
+			case isOwn:
+				if w.staysClosed(ctx, spec, &checked) {
+					w.recordEarlyClose(p, &o)
+					return checked
+				}
+			case !o.Blocks():
 				w.recordEarlyClose(p, &o)
 			}
-		}
-		if checked.Status != model.NotReached { // the recheck has decided
-			return checked
 		}
 		return open(ctx, stage)
 	}
@@ -241,6 +243,8 @@ func (w *walk) staysClosed(ctx context.Context, spec *opening, checked *model.Re
 		return false
 	}
 	switch d, err := spec.Spec.Check(ctx, *spec.recheck); {
+	case ctx.Err() != nil:
+		endWith(checked, model.Interrupted, context.Cause(ctx))
 	case err != nil:
 		endWith(checked, model.Failed, err)
 	case d.Act:

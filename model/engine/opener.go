@@ -67,7 +67,9 @@ func (w *walk) listNeededFacts(p *pair, steps []step) []string {
 		isSkipped[steps[i].Index] = steps[i].isSkipped
 	}
 	isSkipped[p.closer] = slices.ContainsFunc(p.inside, func(n int) bool { return isSkipped[n] }) // it passes the failure on
-	canRun := func(n int) bool { return !w.cannotRun(new(w.taskAhead(n)), isSkipped) }
+	canRun := func(n int) bool {
+		return !w.cannotRun(&Task{Resource: &w.m.Resources[n], Index: n, ID: w.results[n].ID}, isSkipped)
+	}
 	return slices.DeleteFunc(slices.Clone(p.Facts), func(id string) bool { return !slices.ContainsFunc(w.pairs.factUsers[id], canRun) })
 }
 

@@ -20,7 +20,7 @@ type pairs struct {
 	around   map[int][]*pair // by resource, the pairs that it is inside
 	position []int           // by resource, its position in Manifest.Order
 
-	factUsers map[string][]int
+	factUsers map[string][]int // see Manifest.MapFactUsers
 }
 
 // pair is a model.CommandPair with the indexes of its selected resources.

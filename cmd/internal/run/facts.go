@@ -74,7 +74,7 @@ func (j *Request) peekState(l *project.Loaded) (memory model.Memory, lost *recov
 // resources that depend on unread facts fail in the next pass.
 func (r *run) readFacts(ctx context.Context, ready []string) {
 	l := r.l
-	hasFailed := l.Facts.FailAfterCloser(l.Manifest, ready, r.done)
+	hasFailed := l.Facts.FailIfClosed(l.Manifest, ready, r.done)
 	if !l.Facts.Read(ctx, ready, r.done) && !hasFailed { // another pass would stop at the same resource
 		l.Facts.FailUnread(l.Whole, errors.New("it uses a fact that cannot be read on this machine"))
 	} else if err := r.scope.LoadAgain(ctx); err != nil {
