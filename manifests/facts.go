@@ -65,7 +65,7 @@ func (l *loaded) refuseWantedInside(all []model.Resource) {
 			if slices.Contains(l.env.WantedFacts(), id) && l.env.FactFailure(id) == nil && l.manifest.MapFactUsers()[id] == nil {
 				message := "it depends on " + closer.Pair.Opener + ", but no enabled resource uses it, so it would be read after " + closer.ID()
 				l.sink.Refuse(entry.Subject{ID: id}.Problem(all[slices.Index(l.entries.IDs, id)].Pos, message,
-					"let a step save the value to a file, and read that file with require: "+closer.ID()))
+					"save the value to a file before that; then let the fact read that file, and give the fact require: "+closer.ID()))
 			}
 		}
 	}

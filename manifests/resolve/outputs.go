@@ -80,7 +80,7 @@ func (e *outputEdges) join(in entry.Entries, sink *entry.Sink) {
 			message = "it waits for " + in.IDs[later] + ", which is declared later, because a pattern may match that command's outputs"
 		}
 		subject := entry.Subject{ID: in.IDs[reader], Property: "inputs"}
-		sink.Note(subject.Problem(in.Resources[reader].Pos, message, "exclude them with !, or state the order with require"))
+		sink.Note(subject.Problem(in.Resources[reader].Pos, message, "exclude those outputs with ! under inputs, or state the order with require"))
 	}
 }
 

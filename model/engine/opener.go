@@ -67,6 +67,7 @@ func (w *walk) listNeededFacts(p *pair, steps []step) []string {
 		isSkipped[steps[i].Index] = steps[i].isSkipped
 	}
 	isSkipped[p.closer] = slices.ContainsFunc(p.inside, func(n int) bool { return isSkipped[n] }) // it passes the failure on
+	// Options.Skips needs no Ask here, because a user of an unread fact has not run yet.
 	canRun := func(n int) bool {
 		return !w.cannotRun(&Task{Resource: &w.m.Resources[n], Index: n, ID: w.results[n].ID}, isSkipped)
 	}

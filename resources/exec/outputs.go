@@ -3,14 +3,13 @@ package exec
 import (
 	"context"
 	"fmt"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/fileset"
+	"github.com/settle-cm/settle/model/shelltext"
 )
 
 // A command with `generates` appends a digest of its outputs to the three digests in its LastState. That state outlasts a
@@ -24,7 +23,7 @@ var generatesProperty = model.Property{
 
 The command fails if an item matches no file afterwards. It also fails if it runs only because outputs differ, and leaves one of these as it found it.
 
-If the outputs are the same before the command, after it and at its last success, it counts as unchanged, and refreshes no subscriber.`,
+If the outputs are the same before the command, after it and at its last success, it counts as unchanged, and refreshes no subscriber. The first success after a failure counts as a change.`,
 	Example: `[dist, "!dist/cache"]`,
 }
 
@@ -115,8 +114,8 @@ func (i *inputs) readOutputs(ctx context.Context, dir string) (InputFiles, error
 	})
 }
 
-// failedMark follows the LastState of a build whose latest attempt has failed. Its next success counts as a change, because
-// an ignored failure owes no refresh.
+// failedMark is appended to LastState after a failed attempt. The next success then counts as a change, because a failure
+// under ignore_failure leaves no pending refresh for the subscribers.
 const failedMark = "?"
 
 // splitState splits a LastState into the result of inputState.text and the digest of the outputs, which may be "".
@@ -157,7 +156,6 @@ type build struct {
 	lastSum       string // the digest of the outputs in lastState
 	isRepair      bool   // the outputs are the only reason for the attempt
 	before, after InputFiles
-	differing     map[string]time.Time // the modification times of the outputs that differed before the attempt, by path
 }
 
 // beginBuild reads the outputs before the command starts. It returns nil for a command without `generates`.
@@ -167,30 +165,12 @@ func (i *inputs) beginBuild(ctx context.Context, dir, lastState string, isRepair
 	}
 	b := &build{inputs: i, dir: dir, lastState: lastState, isRepair: isRepair}
 	_, b.lastSum = splitState(lastState)
-	b.before, _ = i.readOutputs(ctx, dir)                                 // unreadable outputs count as different, and the command may replace them
-	if isRepair && b.before.Sum != "" && b.before.Compared == b.lastSum { // the list of files is only a cache, and may be missing
-		b.differing = map[string]time.Time{}
-		for name := range b.before.ListDiffering() {
-			b.differing[name] = b.readModTime(name)
-		}
-	}
+	b.before, _ = i.readOutputs(ctx, dir) // unreadable outputs count as different, and the command may replace them
 	return b
 }
 
-// readModTime returns the modification time of an output, or the zero time if it is unreadable.
-func (b *build) readModTime(name string) time.Time {
-	if !filepath.IsAbs(name) {
-		name = filepath.Join(b.dir, name)
-	}
-	info, err := os.Stat(name)
-	if err != nil {
-		return time.Time{}
-	}
-	return info.ModTime()
-}
-
 // verify reads the outputs after the command, and returns why the attempt has failed, or nil. failure is the command's own
-// error. It copies the previous state to effect.LastState, which a success replaces.
+// error. It sets effect.LastState to the previous state plus failedMark. Run overwrites that after a success.
 func (b *build) verify(ctx context.Context, effect *model.Effect, failure error) error {
 	if b == nil {
 		return failure
@@ -210,27 +190,30 @@ func (b *build) verify(ctx context.Context, effect *model.Effect, failure error)
 		return fmt.Errorf("it did not generate %s", model.ListPaths(b.after.Unmatched))
 	case b.isRepair && len(unrepaired) > 0:
 		effect.Notes = append(effect.Notes, "its outputs differ from its last success; if the command does not write that file, "+
-			"exclude it with ! under generates; otherwise delete the outputs and apply again")
+			"exclude it with ! under generates; if the file is correct, apply with --refresh "+shelltext.Quote(b.inputs.ref.String())+
+			"; otherwise delete the outputs and apply again")
 		return fmt.Errorf("it did not restore %s", model.ListPaths(unrepaired))
 	}
 	return nil
 }
 
 // listUnrepaired returns the outputs that differ from the last success, and that the command has left as it found them.
-// A tool such as make takes a damaged file for up to date. A file that was rewritten with the same content, such as a
-// commit id, is a new result.
+// A tool such as make takes a damaged file for up to date. Only contents count, because go build also gives such a file a
+// new modification time.
 func (b *build) listUnrepaired() (paths []string) {
 	if slices.Contains([]string{b.lastSum, b.before.Sum, b.after.Sum}, "") || b.before.Sum == b.lastSum {
 		return nil
 	}
-	if len(b.differing) == 0 && b.after.Sum == b.before.Sum {
-		return b.inputs.outputs.patterns
-	}
-	before, after := b.before.ListDiffering(), b.after.ListDiffering()
-	for name, modified := range b.differing {
-		if after[name] == before[name] && b.readModTime(name).Equal(modified) {
-			paths = append(paths, name)
+	if b.before.Compared == b.lastSum { // the list of files is only a cache, and may be missing
+		after := b.after.ListDiffering()
+		for name, digest := range b.before.ListDiffering() {
+			if after[name] == digest {
+				paths = append(paths, name)
+			}
 		}
+	}
+	if len(paths) == 0 && b.after.Sum == b.before.Sum {
+		return b.inputs.outputs.patterns
 	}
 	slices.Sort(paths)
 	return paths

@@ -33,10 +33,10 @@ func checkOpen(p *model.CommandPair, fact string, done map[string]model.Result) 
 	}
 	if _, isDone := done[p.Closer]; isDone { // the use of the fact became known only with a later fact
 		return fmt.Errorf("it is first needed after %s, but depends on %s; "+
-			"let a step save the value to a file, and read that file with require: %[1]s", p.Closer, p.Opener)
+			"save the value to a file before %[1]s; then let the fact read that file, and give the fact require: %[1]s", p.Closer, p.Opener)
 	}
 	if model.HasCause(done[p.Opener].Causes, model.CauseNotNeeded) { // all users of the fact are skipped
-		return fmt.Errorf("%s has not run", p.Opener)
+		return fmt.Errorf("it depends on %s, which has not run", p.Opener)
 	}
 	return nil
 }
