@@ -37,7 +37,7 @@ type reportFlags struct {
 // apply can be replaced by plan in every command line.
 type runFlags struct {
 	Parallel       *int   `placeholder:"N" help:"Run at most N resources at once. Default: parallel in the manifest, else 1."`
-	FailFast       bool   `help:"Start no further resource after the first failure that is not ignored."`
+	FailFast       bool   `help:"Start no further resource after the first failure that is not ignored, except a command with closes."`
 	CleanEnv       bool   `help:"Start every command from a clean environment."`
 	Grace          span   `default:"10s" placeholder:"TIME" help:"Time that a command gets to end after a signal, before it is killed. Default: 10s."`
 	RunTimeout     span   `placeholder:"TIME" help:"Stop the whole run after this time, as an interrupt does (exit 1)."`

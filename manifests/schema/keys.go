@@ -33,7 +33,7 @@ A map has the paths under file, and describes the rollout with limit, order, bat
 		More: `settle holds back a change that it has undone. The hold ends when this number is higher than at the time of the undo, so one commit does on all machines what --again does on one. It does not end a hold after settle undo or after a lock-out.`, Example: "1"},
 	{Name: "access", Kind: model.AnyValue, Meaning: "who must be able to log in and become root, and from where; settle tests that before and after its changes",
 		More: `A run fails when it shuts a listed admin out, and takes itself back when it shuts all of them out. The list grants nothing. settle access makes the same test at any time. The key needs edition 3, and an apply with it needs root.`, Example: "{admins: [ana, ben], from: [203.0.113.10]}"},
-	{Name: "fail_fast", Kind: model.Bool, Default: "false", Meaning: "start no further resource after the first failure", Example: "true"},
+	{Name: "fail_fast", Kind: model.Bool, Default: "false", Meaning: "start no further resource after the first failure, except a command with closes", Example: "true"},
 	{Name: "clean_env", Kind: model.Bool, Default: "false", Meaning: "give commands only PATH, HOME, USER, LOGNAME, SHELL and LANG, instead of settle's environment", Example: "true"},
 	{Name: "secrets", Kind: model.Lines, Meaning: "names of environment variables whose values are redacted in all output",
 		More: `This covers values in settle's own environment and values that environment properties set. Values shorter than four characters cannot be redacted.`, Example: "[DEPLOY_TOKEN]"},
