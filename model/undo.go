@@ -157,7 +157,8 @@ type UndoReport struct {
 	Readmitted []string  `json:"readmitted,omitempty"`
 	Rollout    time.Time `json:"rollout,omitzero"` // start time of the ssh rollout that included the run
 	// Held lists the resources that later applies will skip because of this rollback.
-	Held []string `json:"held,omitempty"`
+	Held     []string `json:"held,omitempty"`
+	IsSticky bool     `json:"sticky,omitempty"` // see Held.IsSticky
 }
 
 // IsUndone reports whether settle rolled the run back automatically.
@@ -187,10 +188,12 @@ type Held struct {
 	// Worse lists the regressed health checks and services that caused the rollback. It is empty after `settle undo` and
 	// after a lockout.
 	Worse []string `json:"worse,omitempty"`
-	Again int      `json:"again,omitempty"` // if Worse is set: the value of the `again` key that would end the hold
+	Again int      `json:"again,omitempty"` // if Worse or IsSticky is set: the value of the `again` key that would end the hold
 	// HasFailed is set if nothing was rolled back: the change failed in that run, and its type requested a hold to prevent
 	// retries.
 	HasFailed bool `json:"failed,omitempty"`
+	// IsSticky is set after `settle undo --sticky`, whose hold is not ended by a correction.
+	IsSticky bool `json:"sticky,omitempty"`
 	// Holds lists the individual holds if there are several. The other fields then combine them, and Run is the newest run.
 	Holds []SingleHold `json:"holds,omitempty"`
 }
@@ -202,12 +205,13 @@ type SingleHold struct {
 	Worse     []string `json:"worse,omitempty"`
 	Again     int      `json:"again,omitempty"`
 	HasFailed bool     `json:"failed,omitempty"`
+	IsSticky  bool     `json:"sticky,omitempty"`
 }
 
 // ListHolds returns the individual undo holds.
 func (h *Held) ListHolds() []SingleHold {
 	if len(h.Holds) == 0 {
-		return []SingleHold{{Run: h.Run, Resources: h.Resources, Worse: h.Worse, Again: h.Again, HasFailed: h.HasFailed}}
+		return []SingleHold{{Run: h.Run, Resources: h.Resources, Worse: h.Worse, Again: h.Again, HasFailed: h.HasFailed, IsSticky: h.IsSticky}}
 	}
 	return h.Holds
 }
@@ -221,8 +225,9 @@ func JoinHolds(holds []SingleHold) *Held {
 	for _, h := range holds {
 		joined.Run, joined.Again, joined.HasFailed = max(joined.Run, h.Run), max(joined.Again, h.Again), joined.HasFailed && h.HasFailed
 		joined.Resources, joined.Worse = addNew(joined.Resources, h.Resources), addNew(joined.Worse, h.Worse)
+		joined.IsSticky = joined.IsSticky || h.IsSticky
 	}
-	if slices.ContainsFunc(holds, func(h SingleHold) bool { return len(h.Worse) == 0 }) { // raising `again` would not end every hold
+	if slices.ContainsFunc(holds, func(h SingleHold) bool { return len(h.Worse) == 0 && !h.IsSticky }) { // raising `again` would not end every hold
 		joined.Worse, joined.Again = nil, 0
 	}
 	if len(holds) > 1 {

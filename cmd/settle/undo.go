@@ -24,6 +24,7 @@ type undoCommand struct {
 	Only   []string `sep:"none" placeholder:"REF" help:"Roll back only this resource or instance (type#name, or only the name). Repeatable."`
 	DryRun bool     `help:"Show the plan, and change nothing."`
 	Yes    bool     `help:"Do not ask for confirmation."`
+	Sticky bool     `help:"Hold the undone changes until apply --again, a higher again in the manifest, or until no held resource needs a change."`
 	Force  bool     `help:"Also roll back what belongs with a change that cannot be undone, and what has been changed since. Such a file goes to a backup first."`
 	Output string   `short:"o" enum:"text,json,jsonl" default:"text" placeholder:"FORMAT" help:"Format of standard output: text, json (one document) or jsonl (one event per line)."`
 	lockFlags
@@ -42,11 +43,12 @@ type undoCommand struct {
 func (*undoCommand) Help() string {
 	return `Rolls back the newest run that has changed something and is not undone yet. Repeat it to roll back the run before. It shows its plan and asks for confirmation. It needs only the name of the manifest, so it works when that file is broken.
 
-Runs are recorded with edition: 3, or with undo: manual in the manifest. Afterwards, the undone changes are held: apply skips them until you correct the manifest. apply --again would repeat them.
+Runs are recorded with edition: 3, or with undo: manual in the manifest. Afterwards, the undone changes are held: apply skips them until you correct the manifest. apply --again would repeat them. Any related edit counts as the correction, so roll back a release with --sticky, and apply its fix with --again.
 
 Examples:
 
     settle undo                           the last run of settle.yaml
+    settle undo --sticky                  a release, which no later edit may bring back
     settle undo --dry-run site.yaml       only show what would be rolled back
     settle undo --only file#/etc/motd     one resource, with the refreshes that follow
     settle undo --yes                     without a terminal
@@ -70,7 +72,7 @@ func (c *undoCommand) Validate() error {
 }
 
 func (c *undoCommand) run(a *app) []exit.Ending {
-	q := run.UndoRequest{Run: c.Run, Order: undo.Order{Only: c.Only, Force: c.Force}}
+	q := run.UndoRequest{Run: c.Run, Order: undo.Order{Only: c.Only, Force: c.Force, IsSticky: c.Sticky}}
 	if c.LostLogin != "" {
 		q.IsAutomatic, q.Login, q.Worse, q.Detection = true, c.LostLogin, []string{model.CheckLogin}, undo.DetectByLogin
 	}

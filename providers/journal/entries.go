@@ -45,6 +45,7 @@ const (
 	answersFile
 	helperCountsFile
 	announcedFile
+	againFile
 )
 
 // layout lists everything that settle stores in the state directory. All paths come from this table, so that IsOwn and the
@@ -78,6 +79,7 @@ var layout = [...]row{
 	answersFile:      {name: "answers"},
 	helperCountsFile: {name: "helpers.json"},
 	announcedFile:    {name: "announced"},
+	againFile:        {name: "again"},
 }
 
 type row struct {

@@ -1,5 +1,7 @@
 package journal
 
+import "strconv"
+
 // SaveHold saves the undo holds, which block later applies from repeating a rolled-back change. Empty text removes the
 // file.
 func (j *Journal) SaveHold(text []byte) error { return j.store.saveEntry(holdFile, text) }
@@ -24,3 +26,17 @@ func (j *Journal) SaveAccess(text []byte) error { return j.store.saveEntry(acces
 
 // ReadAccess returns the data saved by SaveAccess. If it returns nil, the `access` section counts as new.
 func (s Store) ReadAccess() []byte { return s.readEntry(accessFile) }
+
+// ReadAgain returns the value that SaveAgain stored, or nil if there is none.
+func (s Store) ReadAgain() *int {
+	again, err := strconv.Atoi(string(s.readEntry(againFile)))
+	if err != nil {
+		return nil
+	}
+	return &again
+}
+
+// SaveAgain stores the manifest's `again` for `settle undo`, which does not load the manifest.
+func (j *Journal) SaveAgain(again int) error {
+	return j.store.saveEntry(againFile, []byte(strconv.Itoa(again)))
+}

@@ -60,6 +60,7 @@ func (j *Request) RunUndo(ctx context.Context, l *project.Loaded, show Progress,
 	noteLockOut()
 	r.noteSkippedChecks(results)
 	if !q.IsAutomatic { // an automatic rollback never restores revoked access
+		r.suggestSticky(undone)
 		r.scope.Journal = r.state.locked
 		err = errors.Join(err, lockout.ReportRestoredAccess(r.scope, undone.Reentries))
 	}
@@ -77,11 +78,23 @@ func (j *Request) RunUndo(ctx context.Context, l *project.Loaded, show Progress,
 	return r.end
 }
 
+// suggestSticky adds a note that names --sticky, if the rollback creates a hold that any related edit can end.
+func (r *run) suggestSticky(undone undo.Result) {
+	const risk = "an edit of a held or connected resource ends the hold, even if it is not the fix"
+	switch {
+	case undone.Report.IsSticky:
+	case r.Mode == mode.Plan && len(undone.Steps) > 0:
+		r.scope.Note(risk, "undo with --sticky to prevent that")
+	case len(undone.Report.Held) > 0:
+		r.scope.Note(risk, "next time, give --sticky to prevent that; another undo now would roll back more")
+	}
+}
+
 // noteSkippedChecks adds a note that no health checks ran after the rollback, because settle undo does not load them.
 func (r *run) noteSkippedChecks(results []model.Result) {
 	hasChanged := slices.ContainsFunc(results, func(o model.Result) bool { return o.Status == model.Changed })
 	if hasChanged && r.l.Store.ReadChecks() != nil {
-		r.scope.Note("settle undo runs no checks", "correct the manifest, and run them with settle plan; apply --again would repeat the undone run")
+		r.scope.Note("settle undo runs no checks", "run them with settle plan")
 	}
 }
 

@@ -86,7 +86,11 @@ func (r *runs) addHolds(holds undo.Holds, described []model.SingleHold, now time
 		}
 		ofRun := slices.DeleteFunc(slices.Clone(described), func(h model.SingleHold) bool { return h.Run != hold.Run })
 		status := health.Status{Held: model.JoinHolds(ofRun)}
-		r.add(id, now.Add(-model.AgeOfRun(hold.Run, now)), status.DescribeHold()+"; "+health.HoldAdvice)
+		advice := health.HoldAdvice
+		if status.Held.IsSticky {
+			advice = health.StickyHoldAdvice
+		}
+		r.add(id, now.Add(-model.AgeOfRun(hold.Run, now)), status.DescribeHold()+"; "+advice)
 	}
 }
 

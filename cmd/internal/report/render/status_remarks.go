@@ -45,6 +45,9 @@ func remarkOnFailure(h *health.Status) string {
 }
 
 func remarkOnHold(h *health.Status) string {
+	if h.Held != nil && h.Held.IsSticky {
+		return h.DescribeHold() + "; apply the fix with --again"
+	}
 	return textIf(h.Held != nil, h.DescribeHold()+"; correct the manifest and apply")
 }
 

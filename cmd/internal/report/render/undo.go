@@ -150,10 +150,8 @@ func undoLines(r *model.Report) (lines []string) {
 			verb := map[bool]string{false: "restored", true: "would restore"}[mode.Parse(r.Mode) == mode.Plan]
 			lines = append(lines, verb+" with the secrets from before the run: "+strings.Join(u.Secrets, ", "))
 		}
-		if len(u.Held) > 0 && r.IsUndone() {
-			lines = append(lines, "now held: "+model.ListPaths(u.Held)+"; "+health.HoldAdvice)
-		} else if len(u.Held) > 0 {
-			lines = append(lines, "now held: "+model.ListPaths(u.Held)+"; correct the manifest and apply, or bring the change back with apply --again")
+		if len(u.Held) > 0 {
+			lines = append(lines, "now held: "+model.ListPaths(u.Held)+"; "+adviseOnNewHold(r))
 		}
 		lines = append(lines, listWaysOn(r)...)
 	}
@@ -171,11 +169,25 @@ func undoLines(r *model.Report) (lines []string) {
 	return lines
 }
 
+// adviseOnNewHold says how to end the hold that the report's rollback has created.
+func adviseOnNewHold(r *model.Report) string {
+	switch {
+	case r.Undo.IsSticky:
+		return health.StickyHoldAdvice
+	case r.IsUndone():
+		return health.HoldAdvice
+	}
+	return "correct the manifest and apply, or bring the change back with apply --again"
+}
+
 // describeHold describes the resources that an undo hold blocked, and how to lift the hold.
 func describeHold(h *model.SingleHold) string {
 	held := "held: " + model.ListPaths(h.Resources) + " would repeat the undone run " + h.Run
 	advice := fmt.Sprintf("%s. A timer repeats it after you write again: %d in the manifest", health.HoldAdvice, h.Again)
 	switch {
+	case h.IsSticky:
+		return fmt.Sprintf("held: %s since the undo of run %s; %s. For a timer, write again: %d in the manifest with the fix",
+			model.ListPaths(h.Resources), h.Run, health.StickyHoldAdvice, h.Again)
 	case h.HasFailed:
 		return fmt.Sprintf("held: %s has failed in run %s, which settle show prints; %s", model.ListPaths(h.Resources), h.Run, advice)
 	case len(h.Worse) == 0:

@@ -54,7 +54,7 @@ func (s *Supervisor) review(ctx context.Context, found *undo.Hold, all undo.Hold
 	}
 	undo.Locate(s.run.State()).CompleteRunning(stored)
 	outlook := s.planHeld(ctx, h)
-	h.isUnsure = outlook.Edits.IsUnknown && h.strict == nil
+	h.isUnsure = outlook.Edits.IsUnknown && h.strict == nil && !stored.IsSticky
 	outlook.Holds = all
 	if s.comparesInputs(stored) {
 		outlook.Inputs = s.sumInitialInputs(ctx)
@@ -139,6 +139,9 @@ func (h *holdState) skip(r *model.Resource) string {
 		return ""
 	case h.isHeld(r):
 		h.noteSkipped(id)
+		if h.stored.IsSticky {
+			return "it is held by undo --sticky"
+		}
 		if h.stored.IsOfFailure {
 			return "it would repeat a change that has failed"
 		}

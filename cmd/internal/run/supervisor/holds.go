@@ -29,6 +29,16 @@ func (s *Supervisor) findHolds(ctx context.Context) {
 	}
 }
 
+// saveAgain stores the manifest's `again` for a later `settle undo --sticky`. It is called before the first change, because a
+// killed run can be rolled back too.
+func (s *Supervisor) saveAgain() {
+	again := s.run.Project.Whole.Again
+	if s.run.Journal == nil || s.run.Undo == model.UndoNever && again == 0 {
+		return
+	}
+	_ = s.run.Journal.SaveAgain(again) // a full disk must not block an apply that frees space; the next apply tries again
+}
+
 // NoteRemoval records how each undo hold treats a pending removal.
 func (s *Supervisor) NoteRemoval(ctx context.Context, left model.Object, checked *model.Result) {
 	for _, h := range s.holds {
@@ -63,7 +73,9 @@ func (s *Supervisor) reportHolds() {
 	isExplained := false
 	for _, h := range s.holds {
 		if s.keep(h) == nil {
-			s.run.Note("the hold of run "+h.found.Run+" ends, because "+cmp.Or(h.endReason, "none of its changes is due"), "")
+			s.run.Alert("the hold of run "+h.found.Run+" ends, because "+cmp.Or(h.endReason, "none of its changes is due"), "")
+		} else if h.stored.IsSticky && len(h.skipped) == 0 { // otherwise Report.Held has the advice
+			s.run.Note("the hold of run "+h.found.Run+" stays", health.StickyHoldAdvice)
 		}
 		if len(h.skipped) == 0 {
 			continue

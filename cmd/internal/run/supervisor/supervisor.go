@@ -50,6 +50,7 @@ func (s *Supervisor) Start(ctx context.Context) error {
 	unopened := s.openRecord(ctx)
 	s.logins.Start(unopened != nil)
 	s.findHolds(ctx)
+	s.saveAgain()
 	unrepeated := s.repeatRefreshes(ctx)
 	s.startJudge(s.run.State().ReadChecks())
 	return cmp.Or(unopened, unrepeated)

@@ -31,6 +31,12 @@ type Hold struct {
 	// change, and from the end of the latest run. The two differ if a command rewrites a tracked file, such as a lock file.
 	Inputs TrackedInputs `json:"tracked_inputs,omitempty"`
 
+	// IsSticky replaces the rules in lift.go by reviewSticky.
+	IsSticky bool `json:"sticky,omitempty"`
+	// Again is the manifest's `again` in the last apply before a sticky rollback. It is nil if settle 0.8 or earlier ran that
+	// apply, and the next apply then sets it.
+	Again *int `json:"again,omitempty"`
+
 	IsOfLockOut bool             `json:"is_of_lock_out,omitempty"`
 	IsOfAccess  bool             `json:"is_of_access,omitempty"` // the `access` login test found the lockout
 	Detection   LockOutDetection `json:"sight,omitempty"`        // the minimum that a run needs to detect this lockout
@@ -73,6 +79,9 @@ func (a *attempt) newHold() *Hold {
 		IsOfLockOut: order.endsLockOut(), Detection: order.Detection, LoginObjects: a.listLoginObjects(), Selection: order.Selection,
 		Cause: newCause(order, a.opts.Whole), IsOfAccess: order.Layer > 0,
 		Digests: a.record.digests, Running: a.record.running, OverlapsEarlierHold: a.opts.FollowsHold,
+	}
+	if order.IsSticky {
+		h.IsSticky, h.Again = true, a.opts.State.ReadAgain()
 	}
 	inexact := a.listInexact()
 	for _, s := range a.record.listSteps() {
@@ -173,6 +182,7 @@ func (h *Hold) join(further *Hold) *Hold {
 	}
 	maps.Copy(further.Removals, h.Removals)
 	further.LoginObjects = append(slices.DeleteFunc(further.LoginObjects, h.HasLoginObject), h.LoginObjects...)
+	further.inheritStickiness(h)
 	if h.IsOfAccess {
 		further.IsOfAccess = true
 	}
@@ -195,9 +205,12 @@ func (h *Hold) ListChanged() []string { return slices.Sorted(maps.Keys(h.Changes
 
 // Describe converts the hold for a report. ids are the resources that it blocked.
 func (h *Hold) Describe(ids []string) model.SingleHold {
-	held := model.SingleHold{Run: h.Run, Resources: ids, HasFailed: h.IsOfFailure}
+	held := model.SingleHold{Run: h.Run, Resources: ids, HasFailed: h.IsOfFailure, IsSticky: h.IsSticky}
 	if h.Cause != nil {
 		held.Worse, held.Again = h.Cause.Worse, h.Cause.Again+1
+	}
+	if h.Again != nil {
+		held.Again = *h.Again + 1
 	}
 	return held
 }

@@ -29,6 +29,9 @@ type ReviewInput struct {
 // After the run, saveHolds in ../supervisor/holds.go deletes an ended hold, unless other runs still need it as protection
 // from a lockout.
 func (h *Hold) Review(o ReviewInput) (reason string) {
+	if h.IsSticky {
+		return h.reviewSticky(o)
+	}
 	h.ignoreOtherHolds(o.Holds)
 	for _, rule := range endRules {
 		if reason = rule(h, o); reason != "" {
@@ -75,7 +78,7 @@ func (h *Hold) endByCause(o ReviewInput) string {
 		return ""
 	}
 	if o.Whole.Again > h.Cause.Again {
-		return "the key again was increased"
+		return againIncreased
 	}
 	for _, id := range slices.Sorted(maps.Keys(h.Cause.Checks)) {
 		if edit := h.describeCheckEdit(o, id); edit != "" {
@@ -268,6 +271,9 @@ func isSameChange(a, b string) bool {
 // IsWorthPlanning reports whether the plan of r can end the hold: r is held, refreshes a held resource, or was edited.
 // Planning other resources, such as a stopped database, would only make the relevant results uncertain.
 func (h *Hold) IsWorthPlanning(e *Edits, r *model.Resource) bool {
+	if h.IsSticky { // any dependency may cause a held resource to need a change
+		return true
+	}
 	if r.Pair != nil { // an opener would run because of the held change itself
 		return false
 	}

@@ -68,6 +68,7 @@ type step struct {
 	Remainder    string         `json:"remainder,omitempty"` // see model.Reversal
 	Pins         []string       `json:"pins,omitempty"`      // see model.Resource
 	Sum          string         `json:"sum,omitempty"`       // see sumChange
+	Reason       string         `json:"reason,omitempty"`    // redacted; see quoteReasons
 	HasUndoFalse bool           `json:"stays,omitempty"`
 	IsSensitive  bool           `json:"sensitive,omitempty"`
 	Removes      bool           `json:"removes,omitempty"`

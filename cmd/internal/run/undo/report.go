@@ -1,6 +1,7 @@
 package undo
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -20,6 +21,8 @@ func (a *attempt) reword(n int, o model.Result) model.Result {
 		o.Reason = "not undone: " + o.Keep
 	case isDue && it.Former.IsAbsent && it.Kind != model.ObjectUnit:
 		o.Reason = "the run created it"
+	case isDue && a.manifest.Resources[n].Sensitive && !it.isWordedBySettle() && !it.isRefresh():
+		o.Reason = cmp.Or(a.choice.quoteReasons(a.nodes[n].item), o.Reason)
 	}
 	if needsObjectName(a.manifest.Resources[n].Ref, it) {
 		o.Reason = strings.TrimSuffix(it.String()+": "+o.Reason, ": ")
@@ -42,6 +45,7 @@ func needsObjectName(ref model.Ref, it *item) bool {
 func (a *attempt) report() *model.UndoReport {
 	report := &model.UndoReport{
 		Run: a.record.Run(), Worse: a.choice.order.Worse, Stayed: slices.Clone(a.choice.stayed), Rollout: a.record.rollout,
+		IsSticky: a.choice.order.IsSticky,
 	}
 	for n, node := range a.nodes {
 		it, o := a.record.items[node.item], &a.results[n]

@@ -139,7 +139,7 @@ func (a *attempt) finish(report *model.UndoReport) error {
 	}
 	unsaved := a.opts.Journal.SaveHold(holds.Encode())
 	if unsaved == nil && !a.choice.order.OnlyRefreshes {
-		report.Held = hold.ListHeld()
+		report.Held, report.IsSticky = hold.ListHeld(), hold.IsSticky
 	}
 	if err := errors.Join(unrestored, unsaved, a.restoreQuestions()); err != nil {
 		return err

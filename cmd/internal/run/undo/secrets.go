@@ -20,6 +20,10 @@ const (
 
 // noteSecrets marks the items in e whose rollback might print a secret, and lists the secrets that e already contains.
 func (c *Recorder) noteSecrets(e *entry, r *model.Resource, checked *model.Result, secrets []string) {
+	isOfScript := func(n int) bool { return !c.findItem(e, n).isWordedBySettle() && c.findItem(e, n).runsProgram() }
+	if !r.Sensitive && slices.ContainsFunc(e.Step.Items, isOfScript) {
+		e.Step.Reason = c.Redact(checked.Reason)
+	}
 	if len(secrets) == 0 {
 		return
 	}
@@ -121,11 +125,31 @@ func (c *choice) hides(n int) bool {
 	return it.runsProgram() || hasSecret || isOfOthers
 }
 
+// isWordedBySettle reports whether the reasons and notes of the item's rollback contain no text from a program.
+func (it *item) isWordedBySettle() bool {
+	return slices.Contains([]string{"path", "exec", "service", "package"}, it.Reverser)
+}
+
+// quoteReasons describes the rollback of item n by the reasons of the original changes, or returns "". The apply has redacted
+// those reasons, so they can name the versions of an application while the output of the type's program is hidden.
+func (c *choice) quoteReasons(n int) string {
+	var reasons []string
+	for _, s := range c.owners[n] {
+		if s.Reason != "" {
+			reasons = append(reasons, s.Reason)
+		}
+	}
+	if len(reasons) == 0 {
+		return ""
+	}
+	return "reverts the change: " + strings.Join(slices.Compact(reasons), "; then ")
+}
+
 // hideResult removes program output and property values from a rollback step's result. The report already omits the
 // command, output and diff, because the step is marked sensitive.
 func hideResult(it *item, o model.Result) model.Result {
 	hasValues := hideValues(it, &o)
-	isWordedBySettle := slices.Contains([]string{"path", "exec", "service", "package"}, it.Reverser)
+	isWordedBySettle := it.isWordedBySettle()
 	switch {
 	case o.Status == model.Failed && it.Kind == model.ObjectPath: // these errors contain only the path
 	case o.Status == model.Failed && o.Exit != nil:
