@@ -6,9 +6,9 @@ import (
 	"errors"
 	"os"
 
+	"github.com/settle-cm/settle/cmd/internal/cli/examine"
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/health"
-	"github.com/settle-cm/settle/cmd/internal/health/examine"
 	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/project/argfiles"

@@ -40,21 +40,17 @@ var rooms = map[string][]string{
 	"cmd/internal/runinfo":    {"model", "cmd/internal/exit", "cmd/internal/mode"},
 	"cmd/internal/settletest": {"testdata/executable"},
 
-	// Of the packages below run, a project uses only these three, which know nothing of a run.
 	"cmd/internal/project": {
 		"model", "providers", "manifests", "resources", "cmd/internal/exit", "cmd/internal/encrypted", "cmd/internal/catalogue", "cmd/internal/bounded", "cmd/internal/mode",
-		"cmd/internal/checkout", "cmd/internal/run/declaredfacts", "cmd/internal/run/state", "cmd/internal/run/watchdog",
+		"cmd/internal/checkout",
 	},
 
 	"cmd/internal/run":    {"model", "providers", "manifests", "resources", "cmd/internal/exit", "cmd/internal/encrypted", "cmd/internal/bounded", "cmd/internal/catalogue", "cmd/internal/git", "cmd/internal/checkout", "cmd/internal/project", "cmd/internal/redact", "cmd/internal/runinfo", "cmd/internal/health", "cmd/internal/mode"},
 	"cmd/internal/report": {"model", "providers", "cmd/internal/exit", "cmd/internal/bounded", "cmd/internal/redact", "cmd/internal/runinfo", "cmd/internal/health", "cmd/internal/mode"},
 	"cmd/internal/remote": {"model", "providers", "manifests", "cmd/internal/exit", "cmd/internal/encrypted", "cmd/internal/signals", "cmd/internal/bounded", "cmd/internal/git", "cmd/internal/checkout", "cmd/internal/project", "cmd/internal/redact", "cmd/internal/run", "cmd/internal/report", "cmd/internal/runinfo", "cmd/internal/health", "cmd/internal/mode"},
-	"cmd/internal/health": {
-		"model", "providers", "manifests", "resources", "cmd/internal/bounded", "cmd/internal/exit", "cmd/internal/runinfo",
-		"cmd/internal/project", "cmd/internal/checkout", "cmd/internal/run/identity", "cmd/internal/run/lockout", "cmd/internal/run/undo", "cmd/internal/run/verdict",
-	},
-	"cmd/internal/cli": {"model", "providers", "manifests", "resources", "cmd/internal"},
-	"cmd/settle":       {"model", "providers", "manifests", "resources", "cmd/internal", "cmd/settle-fleet/docs"},
+	"cmd/internal/health": {"model", "providers", "cmd/internal/bounded", "cmd/internal/exit", "cmd/internal/runinfo"},
+	"cmd/internal/cli":    {"model", "providers", "manifests", "resources", "cmd/internal"},
+	"cmd/settle":          {"model", "providers", "manifests", "resources", "cmd/internal", "cmd/settle-fleet/docs"},
 
 	// the second program knows settle from outside only
 	"cmd/settle-fleet": {"model", "providers", "cmd/internal/signals/abort", "cmd/internal/bounded", "cmd/internal/remote/bundle", "cmd/internal/report/escape"},
@@ -172,11 +168,8 @@ var unreached = map[string][]string{
 	"cmd/internal/remote/wire": {"cmd/internal/run/", "cmd/internal/report/"},
 
 	// the run and the reports get the data of health, and not the work that finds it
-	"cmd/internal/health":          {"cmd/internal/run/", "cmd/internal/health/timer", "manifests/", "resources"},
-	"cmd/internal/health/examine":  {"cmd/internal/run", "cmd/internal/remote/", "cmd/internal/report/"},
-	"cmd/internal/run":             {"cmd/internal/health/examine"},
-	"cmd/internal/remote/operator": {"cmd/internal/health/examine"},
-	"cmd/internal/report/publish":  {"cmd/internal/health/examine", "cmd/internal/health/timer"},
+	"cmd/internal/health":         {"cmd/internal/health/timer"},
+	"cmd/internal/report/publish": {"cmd/internal/health/timer"},
 
 	// The parts of a run import their scope, and not the other way round.
 	"cmd/internal/run/scope": {"cmd/internal/run", "cmd/internal/run/supervisor", "cmd/internal/run/lockout/", "cmd/internal/run/verdict", "cmd/internal/run/walk"},

@@ -5,8 +5,8 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/cli/starter"
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/project/state"
 	"github.com/settle-cm/settle/cmd/internal/project/typetable"
-	"github.com/settle-cm/settle/cmd/internal/run/state"
 	"github.com/settle-cm/settle/manifests"
 )
 

@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/settle-cm/settle/cmd/internal/mode"
-	"github.com/settle-cm/settle/cmd/internal/run/declaredfacts"
+	"github.com/settle-cm/settle/cmd/internal/project/declaredfacts"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/value"

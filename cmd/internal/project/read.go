@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/project/typetable"
-	"github.com/settle-cm/settle/cmd/internal/run/watchdog"
+	"github.com/settle-cm/settle/cmd/internal/project/watchdog"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/budget"

@@ -8,7 +8,7 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/project"
-	"github.com/settle-cm/settle/cmd/internal/run/state"
+	"github.com/settle-cm/settle/cmd/internal/project/state"
 	"github.com/settle-cm/settle/cmd/internal/run/walk"
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/model"

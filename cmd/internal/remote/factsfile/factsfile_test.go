@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/settle-cm/settle/cmd/internal/run/declaredfacts"
+	"github.com/settle-cm/settle/cmd/internal/project/declaredfacts"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/model/value"
 )

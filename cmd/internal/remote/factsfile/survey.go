@@ -5,7 +5,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/settle-cm/settle/cmd/internal/run/declaredfacts"
+	"github.com/settle-cm/settle/cmd/internal/project/declaredfacts"
 	"github.com/settle-cm/settle/manifests"
 )
 

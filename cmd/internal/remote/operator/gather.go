@@ -6,13 +6,13 @@ import (
 	"slices"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/project/declaredfacts"
 	"github.com/settle-cm/settle/cmd/internal/remote/client"
 	"github.com/settle-cm/settle/cmd/internal/remote/factsfile"
 	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
 	"github.com/settle-cm/settle/cmd/internal/remote/payload"
 	"github.com/settle-cm/settle/cmd/internal/remote/rollout"
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
-	"github.com/settle-cm/settle/cmd/internal/run/declaredfacts"
 	"github.com/settle-cm/settle/cmd/internal/runinfo"
 	"github.com/settle-cm/settle/manifests"
 )

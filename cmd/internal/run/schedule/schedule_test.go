@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/settle-cm/settle/cmd/internal/project/declaredfacts"
 	"github.com/settle-cm/settle/cmd/internal/project/typetable"
-	"github.com/settle-cm/settle/cmd/internal/run/declaredfacts"
 	"github.com/settle-cm/settle/cmd/internal/run/prune"
 	"github.com/settle-cm/settle/cmd/internal/run/schedule"
 	"github.com/settle-cm/settle/manifests"

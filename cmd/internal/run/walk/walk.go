@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"sync"
 
-	"github.com/settle-cm/settle/cmd/internal/run/declaredfacts"
+	"github.com/settle-cm/settle/cmd/internal/project/declaredfacts"
 	"github.com/settle-cm/settle/cmd/internal/run/prune"
 	"github.com/settle-cm/settle/cmd/internal/run/schedule"
 	"github.com/settle-cm/settle/cmd/internal/run/scope"

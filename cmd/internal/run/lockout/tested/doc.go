@@ -1,5 +1,5 @@
 // Package tested evaluates the access test, which checks that the admins in the manifest's `access` section can log in and
-// become root. It runs no programs. Packages lockout, run and health/examine call it; start in compare.go. A "row" is the
+// become root. It runs no programs. Packages lockout, run and cli/examine call it; start in compare.go. A "row" is the
 // result for one admin from one address.
 //
 // For example, a run removes ben from `admins` and mistypes ana in AllowUsers:
