@@ -7,10 +7,10 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/mode"
-	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/report/escape"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
 	"github.com/settle-cm/settle/cmd/internal/run"
+	"github.com/settle-cm/settle/cmd/internal/run/scope"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -40,7 +40,7 @@ func (c *accessCommand) run(a *app) []exit.Ending {
 	defer stop()
 	j := &run.Request{Mode: mode.Plan, StateDir: c.StateDir}
 	l := a.load(ctx, c.Manifest, j.LoadOptions(a.inputs(ctx, c.valueFlags, c.Manifest)))
-	j.Prepare(ctx, []*project.Loaded{l})
+	j.Prepare(ctx, []*scope.Project{l})
 	rows, violations := j.TestAccess(ctx, l)
 	if rows == nil {
 		return []exit.Ending{a.reportRefusal(l, c.Output)}

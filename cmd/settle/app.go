@@ -8,7 +8,6 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/redact"
 	"github.com/settle-cm/settle/cmd/internal/remote/operator"
-	"github.com/settle-cm/settle/cmd/internal/remote/server"
 	"github.com/settle-cm/settle/cmd/internal/report/escape"
 	"github.com/settle-cm/settle/cmd/internal/report/terminal"
 	"github.com/settle-cm/settle/cmd/internal/signals"
@@ -39,8 +38,8 @@ type app struct {
 	commands func() *kong.Node              // the whole grammar, for man and completion
 	args     []string                       // the command line
 
-	guest *server.Guest     // set when the command runs here for an operator on another machine
-	self  *operator.Targets // set with --as
+	caller caller
+	self   *operator.Targets // set with --as
 
 	previewed *string // the host of validate --as
 }

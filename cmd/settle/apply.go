@@ -8,6 +8,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/remote/operator"
+	"github.com/settle-cm/settle/cmd/internal/remote/server"
 )
 
 type applyCommand struct {
@@ -53,20 +54,29 @@ func (c *applyCommand) Validate() error {
 	return nil
 }
 
-func (c *applyCommand) run(a *app) []exit.Ending {
+func (c *applyCommand) newJob(a *app) *job {
 	j := a.newJob(mode.Apply, c.reportFlags, c.runFlags, c.selectFlags, c.valueFlags)
 	j.PlanFile, j.Labels = c.Plan, c.Label.ByKey()
 	if c.Keep != nil {
 		j.Keep = *c.Keep
 	}
-	if a.guest != nil {
-		j.Login, j.Earlier = a.guest.Login(), a.guest.Earlier
-		j.Admitted = a.guest.LinkProgram
+	return j
+}
+
+func (c *applyCommand) run(a *app) []exit.Ending { return c.runJob(a, c.newJob(a)) }
+
+func (c *applyCommand) runOnTarget(a *app, g *server.Guest) []exit.Ending {
+	j := c.newJob(a)
+	j.addController(g)
+	j.Login, j.Earlier, j.Admitted = g.Login(), g.Earlier, g.LinkProgram
+	if g.Saved != nil {
+		return a.applyForOperator(g, j, c.Manifests)
 	}
+	return c.runJob(a, j)
+}
+
+func (c *applyCommand) runJob(a *app, j *job) []exit.Ending {
 	paths := c.Manifests
-	if a.guest != nil && a.guest.Saved != nil {
-		return a.applyForOperator(j, paths)
-	}
 	if c.Plan != "" {
 		return c.runSaved(a, j)
 	}

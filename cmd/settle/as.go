@@ -21,11 +21,10 @@ func (f *hostFlags) targets() *operator.Targets    { return &f.Remote }
 func (c *planCommand) targets() *operator.Targets  { return &c.Remote.Targets }
 func (c *applyCommand) targets() *operator.Targets { return &c.Remote.Targets }
 
-// findSelf returns the host flags of c if --as or SETTLE_AS gives this machine's inventory name, and nil otherwise. On a
-// target host it returns nil, because the controller supplies the name over ssh.
+// findSelf returns the host flags of c if --as or SETTLE_AS gives this machine's inventory name, and nil otherwise.
 func (a *app) findSelf(c command) *operator.Targets {
 	t, ok := c.(targeted)
-	if !ok || a.guest != nil || t.targets().Self() == "" {
+	if !ok || t.targets().Self() == "" {
 		return nil
 	}
 	return t.targets()

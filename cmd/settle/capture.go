@@ -18,9 +18,11 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/project/argfiles"
 	"github.com/settle-cm/settle/cmd/internal/remote/operator"
+	"github.com/settle-cm/settle/cmd/internal/remote/server"
 	"github.com/settle-cm/settle/cmd/internal/report/escape"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
 	"github.com/settle-cm/settle/cmd/internal/run"
+	"github.com/settle-cm/settle/cmd/internal/run/scope"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/system"
 )
@@ -96,16 +98,21 @@ func (c *captureCommand) readAsk() (model.SurveyAsk, error) {
 	return ask, nil
 }
 
-func (c *captureCommand) run(a *app) []exit.Ending {
-	if a.guest != nil && a.guest.Site.Manifest != "" { // the controller passes the manifest as the last argument
-		c.Words, c.Manifest = c.Words[:len(c.Words)-1], a.guest.Site.Manifest
+func (c *captureCommand) runOnTarget(a *app, g *server.Guest) []exit.Ending {
+	if g.Site.Manifest != "" { // the controller passes the manifest as the last argument
+		c.Words, c.Manifest = c.Words[:len(c.Words)-1], g.Site.Manifest
 	}
 	ask, err := c.readAsk()
 	if err != nil {
 		return a.printRefusal(&exit.Refusal{Code: exit.Usage, Err: err})
 	}
-	if a.guest != nil {
-		return c.list(a, ask)
+	return c.list(a, ask)
+}
+
+func (c *captureCommand) run(a *app) []exit.Ending {
+	ask, err := c.readAsk()
+	if err != nil {
+		return a.printRefusal(&exit.Refusal{Code: exit.Usage, Err: err})
 	}
 	p := &capture.Project{Manifest: cmp.Or(c.Manifest, argfiles.DefaultManifest), Keys: c.keys(), Plain: c.Plain}
 	p.Own = c.Own || c.All && p.IsNew() // a one-file scratch project must not prune the real project's objects
@@ -165,10 +172,10 @@ func (c *captureCommand) survey(a *app, ask model.SurveyAsk) (*model.Capture, []
 	}
 	ctx, stop := a.signals.Watch(context.Background(), 0)
 	defer stop()
-	j, l := &run.Request{Mode: mode.Plan, StateDir: c.StateDir}, &project.Loaded{}
+	j, l := &run.Request{Mode: mode.Plan, StateDir: c.StateDir}, &scope.Project{Loaded: &project.Loaded{}}
 	if c.Manifest != "" {
 		l = a.load(ctx, c.Manifest, j.LoadOptions(a.inputs(ctx, c.valueFlags, c.Manifest)))
-		j.Prepare(ctx, []*project.Loaded{l})
+		j.Prepare(ctx, []*scope.Project{l})
 	}
 	if l.Refused != nil {
 		return nil, []exit.Ending{a.reportRefusal(l, c.Output)}

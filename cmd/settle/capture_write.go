@@ -16,6 +16,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/remote/operator"
 	"github.com/settle-cm/settle/cmd/internal/report/terminal"
+	"github.com/settle-cm/settle/cmd/internal/run/scope"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/model"
 )
@@ -44,7 +45,7 @@ func (c *captureCommand) fetch(a *app, p *capture.Project, ask model.SurveyAsk) 
 
 // readProject loads the existing manifest, if any, into p, and sets p.Validate.
 func (c *captureCommand) readProject(a *app, p *capture.Project) {
-	load := func() *project.Loaded {
+	load := func() *scope.Project {
 		return a.loadAlone(p.Manifest, project.LoadOptions{Mode: mode.Validate}, c.valueFlags)
 	}
 	p.IsOfSite = c.Remote.Hosts != nil

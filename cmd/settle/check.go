@@ -13,10 +13,11 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/project/argfiles"
 	"github.com/settle-cm/settle/cmd/internal/remote/operator"
+	"github.com/settle-cm/settle/cmd/internal/remote/server"
 	"github.com/settle-cm/settle/cmd/internal/report/escape"
 	"github.com/settle-cm/settle/cmd/internal/report/publish"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
-	"github.com/settle-cm/settle/cmd/internal/run"
+	"github.com/settle-cm/settle/cmd/internal/run/scope"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -59,9 +60,6 @@ func (c *checkCommand) run(a *app) []exit.Ending {
 	switch {
 	case len(site.Hosts) == 0 || end.Cause != nil:
 		return []exit.Ending{end}
-	case a.guest != nil: // on a target host; the controller chooses the format and exit code
-		a.print(render.Document(site.Hosts[0]))
-		return nil
 	case c.Output == "json":
 		a.print(escape.Invisible(render.Document(site)))
 	default:
@@ -75,6 +73,16 @@ func (c *checkCommand) run(a *app) []exit.Ending {
 		}
 	}
 	return []exit.Ending{site.Ending()}
+}
+
+// runOnTarget prints a target host's faults as JSON. The controller chooses the format and the exit code.
+func (c *checkCommand) runOnTarget(a *app, _ *server.Guest) []exit.Ending {
+	site, end := c.askMachine(a, cmp.Or(c.Manifest, argfiles.DefaultManifest))
+	if len(site.Hosts) == 0 || end.Cause != nil {
+		return []exit.Ending{end}
+	}
+	a.print(render.Document(site.Hosts[0]))
+	return nil
 }
 
 func (c *checkCommand) checkReports(path string) error {
@@ -103,7 +111,7 @@ func (c *checkCommand) askHosts(a *app, path string) (site health.SiteFaults, en
 
 // askMachine runs the stored health checks on this machine. If the command is refused, the result has no hosts.
 func (c *checkCommand) askMachine(a *app, path string) (health.SiteFaults, exit.Ending) {
-	world, name := (&run.Request{StateDir: c.StateDir}).World(), c.Name
+	world, name := scope.NewWorld(scope.WorldOptions{StateDir: c.StateDir}), c.Name
 	if c.Declaring != "" {
 		name = examine.FindDeclaring(world.StateDir, c.Declaring)
 	}

@@ -7,6 +7,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/cli/complete"
 	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/project"
+	"github.com/settle-cm/settle/cmd/internal/run/scope"
 )
 
 // completionSources returns where completion finds the values of flags and
@@ -47,12 +48,12 @@ func completionSources(a *app) map[string]complete.Source {
 
 // loadTyped loads the manifests of an unfinished command line. It skips those that
 // cannot be read at once or have a problem.
-func (a *app) loadTyped(cl *complete.CommandLine, need project.Need) []*project.Loaded {
+func (a *app) loadTyped(cl *complete.CommandLine, need project.Need) []*scope.Project {
 	in, ok := a.readTypedValues(cl)
 	if !ok {
 		return nil
 	}
-	var list []*project.Loaded
+	var list []*scope.Project
 	for _, path := range defaultToSettleYAML(cl.Manifests()) {
 		if path = complete.ExpandHome(path); !isRegularFile(path) {
 			continue

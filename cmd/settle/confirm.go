@@ -1,8 +1,6 @@
 package main
 
 import (
-	"context"
-
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/model"
@@ -15,14 +13,13 @@ func (a *app) confirm(j *job, paths []string) ([]exit.Ending, bool) {
 	plan := j.asPlan()
 	endings := a.walk(plan, paths)
 	report := endings[0].Report
-	isDue := report.Pending() > 0 || a.guest != nil && (a.guest.IsDrained() || a.guest.Earlier != nil)
+	isDue := report.Pending() > 0 || a.caller.needsEmptyApply()
 	if plan.HasPlan() && report.ExitCode == exit.OK && isDue && a.askToApply(report) {
 		j.HoldToShown(&plan.Request)
 		return nil, true
 	}
-	if report.ExitCode == exit.Failed && a.guest == nil {
-		a.out.Flush()
-		a.err.PrintText("nothing applied, because the plan has a failure")
+	if report.ExitCode == exit.Failed {
+		a.caller.reportFailedPlan()
 	}
 	a.writeReports(j.report.Report, &endings[0])
 	return endings, false
@@ -38,8 +35,5 @@ func (j *job) asPlan() *job {
 // askToApply asks whether to apply a plan that was just shown.
 func (a *app) askToApply(plan *model.Report) bool {
 	a.out.Flush()
-	if a.guest != nil {
-		return a.guest.Confirm(plan)
-	}
-	return a.err.AskToApply(context.Background(), a.in, "apply this plan?")
+	return a.caller.confirm(plan)
 }

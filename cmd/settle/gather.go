@@ -13,8 +13,9 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/project/state"
 	"github.com/settle-cm/settle/cmd/internal/remote/operator"
 	"github.com/settle-cm/settle/cmd/internal/remote/server"
-	"github.com/settle-cm/settle/cmd/internal/run"
 	"github.com/settle-cm/settle/cmd/internal/run/identity"
+	"github.com/settle-cm/settle/cmd/internal/run/scope"
+	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -41,9 +42,6 @@ Exits 0 when all hosts have answered, 1 when a host lacks a value that another h
 }
 
 func (c *gatherCommand) run(a *app) []exit.Ending {
-	if a.guest != nil {
-		return []exit.Ending{c.answer(a)}
-	}
 	if err := c.findHosts(); err != nil {
 		return a.printRefusal(&exit.Refusal{Code: exit.Usage, Err: err})
 	}
@@ -81,24 +79,23 @@ func refuseWrongMachine(g *server.Guest) *exit.Refusal {
 	return wrong.Refuse(g.Project.Name)
 }
 
-// answer runs on a target host and prints its facts as JSON. A host outside the manifest's `limit` receives no manifest,
+// runOnTarget prints a target host's facts as JSON. A host outside the manifest's `limit` receives no manifest,
 // and reports only built-in facts.
-func (c *gatherCommand) answer(a *app) exit.Ending {
+func (c *gatherCommand) runOnTarget(a *app, g *server.Guest) []exit.Ending {
 	ctx, stop := a.signals.Watch(context.Background(), 0)
 	defer stop()
-	if refused := refuseWrongMachine(a.guest); refused != nil {
-		return a.printRefusal(refused)[0]
+	if refused := refuseWrongMachine(g); refused != nil {
+		return a.printRefusal(refused)
 	}
-	o := project.LoadOptions{Mode: mode.Gather, World: new(run.Request).World(), Values: a.inputs(ctx, c.valueFlags, c.Manifest), Gathers: a.guest.Gathers}
-	l := &project.Loaded{}
-	l.Source.Inputs = o.Inputs
+	o := project.LoadOptions{Mode: mode.Gather, World: scope.NewWorld(scope.WorldOptions{}), Values: a.inputs(ctx, c.valueFlags, c.Manifest), Gathers: g.Gathers}
+	l := &scope.Project{Loaded: &project.Loaded{Source: manifests.Source{Inputs: o.Inputs}}}
 	if c.Manifest != "" {
 		l = a.load(ctx, c.Manifest, o)
 	}
 	text, _ := json.Marshal(l.Gather(ctx, o.Gathers)) // cannot fail: only strings and bools
 	a.print(text)
 	if l.Refused != nil {
-		return a.reportRefusal(l, "text")
+		return []exit.Ending{a.reportRefusal(l, "text")}
 	}
-	return exit.Ending{}
+	return []exit.Ending{{}}
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/report/publish"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
 	"github.com/settle-cm/settle/cmd/internal/run"
+	"github.com/settle-cm/settle/cmd/internal/run/scope"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -50,7 +51,7 @@ func (c *graphCommand) run(a *app) []exit.Ending {
 	}
 	// loops has the numbers of the resources in the whole manifest, which a selection changes
 	all := publish.Edges(l.Manifest, loops)
-	run.SelectResources([]*project.Loaded{l}, c.selection())
+	run.SelectResources([]*scope.Project{l}, c.selection())
 	var results map[string]*model.ResourceReport
 	if l.Refused == nil && c.Run != "" {
 		results = a.readResults(l, c.Run, c.StateDir)
@@ -66,7 +67,7 @@ func (c *graphCommand) run(a *app) []exit.Ending {
 
 // readResults returns the result of each resource in a run. It refuses the manifest
 // when the run cannot be read.
-func (a *app) readResults(l *project.Loaded, run, dir string) map[string]*model.ResourceReport {
+func (a *app) readResults(l *scope.Project, run, dir string) map[string]*model.ResourceReport {
 	store, refused := l.FindState(dir)
 	if refused != nil {
 		l.Refuse(refused)

@@ -13,7 +13,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/project/argfiles"
 	"github.com/settle-cm/settle/cmd/internal/report/escape"
 	"github.com/settle-cm/settle/cmd/internal/report/publish"
-	"github.com/settle-cm/settle/cmd/internal/run"
+	"github.com/settle-cm/settle/cmd/internal/run/scope"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/journal"
 	"github.com/settle-cm/settle/resources/provision"
@@ -74,7 +74,7 @@ func (*helperTestCommand) Help() string {
 }
 
 func (c *helperInputCommand) run(a *app) []exit.Ending {
-	l := a.loadAlone(c.Manifest, project.LoadOptions{Mode: mode.Helper, World: new(run.Request).World()}, c.valueFlags)
+	l := a.loadAlone(c.Manifest, project.LoadOptions{Mode: mode.Helper, World: scope.NewWorld(scope.WorldOptions{})}, c.valueFlags)
 	if l.Refused == nil {
 		r, refused := findProvision(l.Manifest, c.Only)
 		if refused == nil {
@@ -127,7 +127,7 @@ func (f *trialFlags) helper(run string) (*helpertest.Helper, *exit.Refusal) {
 }
 
 func (c *helperRunCommand) run(a *app) []exit.Ending {
-	h, refused := c.helper(project.NewID(time.Now().UTC()))
+	h, refused := c.helper(scope.NewID(time.Now().UTC()))
 	if refused != nil {
 		return a.printRefusal(refused)
 	}

@@ -66,9 +66,7 @@ func (a *app) inputs(ctx context.Context, f valueFlags, paths ...string) project
 	for _, path := range f.FactsFile {
 		in.FactFiles = append(in.FactFiles, a.valueFile(ctx, &in, "--facts-file", path))
 	}
-	if a.guest != nil {
-		in.Refused = a.guest.Supply(&in.Inputs)
-	}
+	a.caller.supplyValues(&in)
 	return in
 }
 

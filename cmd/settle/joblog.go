@@ -35,30 +35,14 @@ func (a *app) publishOptionsOf(j *job) publish.Options {
 	o.Masks = j.Masks
 	o.StripColors = a.Color == "never"
 	o.JobLog = runinfo.LogOptions{InCI: publish.IsCI(j.report.CI), Stream: j.streams, Quiet: a.Quiet}
-	if a.guest != nil {
-		o.JobLog = a.guest.JobLog
-		o.SendLog = a.guest.SendLog
-	}
+	a.caller.redirectLog(&o)
 	return o
 }
 
-// newMasks returns the set that collects the secrets which commands declare with ::add-mask::. A target host forwards each
-// new value to the controller. On GitHub, settle prints the mask again, so that later workflow steps hide the value too. ci
-// is the value of --ci.
-func (a *app) newMasks(ci string) *redact.Set {
-	if a.guest != nil {
-		return &redact.Set{OnAdd: a.guest.SendMasks}
-	}
-	return &redact.Set{OnAdd: publish.NewPipeline(ci, a.err).HideSecrets}
-}
-
 // findEnvironSecrets collects the values of environment variables that look secret, such as NPM_TOKEN. A target host also
-// sends them to the controller, which writes the log and the reports.
-func (a *app) findEnvironSecrets() {
-	a.environSecrets = &redact.Set{}
-	if a.guest != nil {
-		a.environSecrets.OnAdd = a.guest.SendEnvironSecrets
-	}
+// sends them to the controller, which writes the log and the reports; elsewhere send is nil.
+func (a *app) findEnvironSecrets(send func([]string)) {
+	a.environSecrets = &redact.Set{OnAdd: send}
 	a.environSecrets.Add(redact.ListEnvironSecrets(os.Environ())...)
 }
 

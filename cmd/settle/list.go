@@ -7,6 +7,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/report/publish"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
 	"github.com/settle-cm/settle/cmd/internal/run"
+	"github.com/settle-cm/settle/cmd/internal/run/scope"
 )
 
 type listCommand struct {
@@ -27,7 +28,7 @@ func (*listCommand) Help() string {
 
 func (c *listCommand) run(a *app) []exit.Ending {
 	l := a.loadAlone(c.Manifest, project.LoadOptions{Mode: mode.List}, c.valueFlags)
-	run.SelectResources([]*project.Loaded{l}, c.selection())
+	run.SelectResources([]*scope.Project{l}, c.selection())
 	if l.Refused != nil {
 		return []exit.Ending{a.reportRefusal(l, c.Output)}
 	}

@@ -13,12 +13,13 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/remote/payload"
 	"github.com/settle-cm/settle/cmd/internal/report/publish"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
+	"github.com/settle-cm/settle/cmd/internal/run/scope"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/model"
 )
 
 // load reads and decodes one manifest. The result holds its problems.
-func (a *app) load(ctx context.Context, path string, o project.LoadOptions) *project.Loaded {
+func (a *app) load(ctx context.Context, path string, o project.LoadOptions) *scope.Project {
 	var preview operator.Preview
 	o.Version, o.Stdin = version, a.in
 	o.SupplyHosts = func(src manifests.Source, in *manifests.Inputs) (refused *exit.Refusal) {
@@ -32,16 +33,14 @@ func (a *app) load(ctx context.Context, path string, o project.LoadOptions) *pro
 		if a.previewed != nil && preview.Files == nil && isYAML(src) {
 			return exit.Refuse(exit.Usage, "%s: --as needs a manifest in a file, and a file of hosts: write hosts: hosts.yaml", src.Path)
 		}
-		if a.guest == nil && project.NeedsPeers(o.Mode) {
+		if project.NeedsPeers(o.Mode) {
 			return refuseWithoutSelf(src)
 		}
 		return nil
 	}
-	if a.guest != nil {
-		o.Guest = a.guest
-	}
+	a.caller.supplyFiles(&o)
 	o.World.LacksController = a.self != nil || operator.FleetInventory() != nil
-	l := project.Load(ctx, path, o)
+	l := scope.Load(ctx, path, o)
 	if (preview.Payload != nil || preview.Warnings != nil) && o.Mode == mode.Validate && l.Files != nil {
 		addPreview(l, preview, o.Strict)
 	}
@@ -49,14 +48,14 @@ func (a *app) load(ctx context.Context, path string, o project.LoadOptions) *pro
 }
 
 // newReport returns the report of a manifest of which nothing is known yet.
-func newReport(m mode.Mode, path string) model.Report { return project.NewReport(version, m, path) }
+func newReport(m mode.Mode, path string) model.Report { return scope.NewReport(version, m, path) }
 
 // supplyHosts gives a manifest with hosts the values of its first host, for the commands that connect to none.
 // It refuses to run such a manifest here, when it has come through a pipe that the flags could not look into.
 func (a *app) supplyHosts(ctx context.Context, src manifests.Source, o *project.LoadOptions, in *manifests.Inputs) (p operator.Preview, refused *exit.Refusal) {
 	info, err := os.Stat(src.Identity)
 	isFile, isRun := err == nil && info.Mode().IsRegular(), o.Mode == mode.Plan || o.Mode == mode.Apply
-	if a.guest != nil || slices.Contains(a.args, "--local") || isFile == isRun || isFile && !slices.Contains([]mode.Mode{mode.Validate, mode.List, mode.Graph}, o.Mode) {
+	if slices.Contains(a.args, "--local") || isFile == isRun || isFile && !slices.Contains([]mode.Mode{mode.Validate, mode.List, mode.Graph}, o.Mode) {
 		return p, nil
 	}
 	switch head, hasHosts := operator.ReadHosts(src); {
@@ -73,7 +72,7 @@ func (a *app) supplyHosts(ctx context.Context, src manifests.Source, o *project.
 }
 
 // addPreview adds the problems of the other hosts.
-func addPreview(l *project.Loaded, p operator.Preview, strict bool) {
+func addPreview(l *scope.Project, p operator.Preview, strict bool) {
 	for _, file := range p.Files {
 		if abs, err := filepath.Abs(file); err == nil {
 			l.Files.Read[abs] = nil // so in a directory it is not taken for a manifest
@@ -87,14 +86,14 @@ func addPreview(l *project.Loaded, p operator.Preview, strict bool) {
 		problems, warnings = project.RefuseWarnings(problems, warnings)
 	}
 	if l.Report.Problems, l.Report.Warnings = problems, append(l.Report.Warnings, warnings...); len(problems) > 0 {
-		l.Manifest, l.Whole = nil, nil
+		l.Manifest = nil
 		l.Refuse(exit.Refuse(exit.Invalid, "%s: %s", l.Report.Manifest, model.CountNoun(len(problems), "problem")))
 	}
 }
 
 // loadAlone loads a manifest for a command that only needs signals handled while
 // it loads.
-func (a *app) loadAlone(path string, o project.LoadOptions, f valueFlags) *project.Loaded {
+func (a *app) loadAlone(path string, o project.LoadOptions, f valueFlags) *scope.Project {
 	ctx, stop := a.signals.Watch(context.Background(), 0)
 	defer stop()
 	o.Values = a.inputs(ctx, f, path)
@@ -103,14 +102,14 @@ func (a *app) loadAlone(path string, o project.LoadOptions, f valueFlags) *proje
 
 // printProblems prints why a command that makes no report cannot do its work, to
 // standard error and as annotations of the pipeline.
-func (a *app) printProblems(l *project.Loaded) {
+func (a *app) printProblems(l *scope.Project) {
 	p := publish.NewPipeline("auto", a.err) // first: it keeps the CI system from reading the problems as commands
 	publish.PrintProblems(a.err, &l.Report, a.Quiet)
 	p.Annotate([]model.Report{l.Report})
 }
 
 // reportRefusal prints why a manifest was refused, in the format that was asked for.
-func (a *app) reportRefusal(l *project.Loaded, format string) exit.Ending {
+func (a *app) reportRefusal(l *scope.Project, format string) exit.Ending {
 	e := exit.Ending{Refused: l.Refused, Report: &l.Report}
 	e.Finish()
 	a.printProblems(l)

@@ -57,7 +57,8 @@ func runProgram(args []string, stdin io.Reader, stdout, stderr io.Writer) int {
 		color: terminal.UseColor(general.Color, stdout, os.Getenv), columns: terminal.Columns(stdout), canAsk: canAsk(stdin, stderr),
 		signals: signals.Handler{StopWaiting: sync.OnceFunc(func() { close(endNow) })}, host: sync.OnceValues(func() (map[string]any, error) { return facts.Host(context.Background()) }), commands: commandModel, args: args,
 	}
-	a.findEnvironSecrets()
+	a.caller = localUser{a}
+	a.findEnvironSecrets(nil)
 	if a.err.StatusArea != nil && a.columns > 0 {
 		a.out.ShowAbove(a.err.StatusArea)
 	}

@@ -6,6 +6,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/remote/operator"
+	"github.com/settle-cm/settle/cmd/internal/remote/server"
 )
 
 type planCommand struct {
@@ -46,15 +47,26 @@ func (c *planCommand) Validate() error {
 // run walks the manifests as apply does. Only the act differs, so a plan and its apply
 // decide alike.
 func (c *planCommand) run(a *app) []exit.Ending {
-	j := a.newJob(mode.Plan, c.reportFlags, c.runFlags, c.selectFlags, c.valueFlags)
-	j.SkipGuards, j.AskHelpers, j.Out = c.NoGuards, c.AskHelpers, c.Out
+	j := c.newJob(a)
 	if c.Remote.IsRemote() {
 		return a.runRemote(j, &c.Remote, c.Manifests, false)
 	}
-	if a.guest != nil && a.guest.Saved != nil {
-		return a.planForOperator(j, c.Manifests)
+	return a.walk(j, c.Manifests)
+}
+
+func (c *planCommand) runOnTarget(a *app, g *server.Guest) []exit.Ending {
+	j := c.newJob(a)
+	j.addController(g)
+	if g.Saved != nil {
+		return a.planForOperator(g, j, c.Manifests)
 	}
 	return a.walk(j, c.Manifests)
+}
+
+func (c *planCommand) newJob(a *app) *job {
+	j := a.newJob(mode.Plan, c.reportFlags, c.runFlags, c.selectFlags, c.valueFlags)
+	j.SkipGuards, j.AskHelpers, j.Out = c.NoGuards, c.AskHelpers, c.Out
+	return j
 }
 
 // Help is shown by settle plan --help.

@@ -3,10 +3,10 @@ package main
 import (
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/mode"
-	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/report/publish"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
 	"github.com/settle-cm/settle/cmd/internal/run"
+	"github.com/settle-cm/settle/cmd/internal/run/scope"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -26,21 +26,19 @@ func (a *app) publishOptions(m mode.Mode, f reportFlags) publish.Options {
 }
 
 // published returns the manifest as a publisher needs it.
-func published(l *project.Loaded) publish.Run {
+func published(l *scope.Project) publish.Run {
 	return publish.Run{Manifest: l.Manifest, Report: &l.Report, Redact: l.Redactor.RedactPaths, Secrets: l.Secrets}
 }
 
 // closeReports writes the report files and all output that needs every report.
 // A file that cannot be written changes how each manifest ended. It returns
 // whether all files were written.
-func (a *app) closeReports(show *publish.Publisher, j *run.Request, all []*project.Loaded, endings []exit.Ending) bool {
+func (a *app) closeReports(show *publish.Publisher, j *run.Request, all []*scope.Project, endings []exit.Ending) bool {
 	var families []render.Family
 	if show.Wants("metrics") {
 		families = render.HelperFamilies(j.ListHelperCounts(all))
 	}
-	if a.guest != nil {
-		a.guest.SendHelperCounts(j.ListHelperCounts(all))
-	}
+	a.caller.sendHelperCounts(j, all)
 	err := show.WriteFiles(families)
 	if err != nil {
 		a.err.PrintError(err.Error())

@@ -8,7 +8,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/cli/restore"
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/mode"
-	"github.com/settle-cm/settle/cmd/internal/project"
+	"github.com/settle-cm/settle/cmd/internal/run/scope"
 	"github.com/settle-cm/settle/providers/journal"
 )
 
@@ -56,7 +56,7 @@ func (c *restoreCommand) run(a *app) []exit.Ending {
 	refused := &exit.Refusal{Code: exit.Unwritten, Err: err}
 	if err == nil {
 		text, refused = restore.Do(restore.Request{
-			StateDir: dir, Backups: journal.BackupDir(dir, ""), Run: c.Run, Paths: c.Paths, List: c.List, Force: c.Force, Own: project.NewID(time.Now().UTC()),
+			StateDir: dir, Backups: journal.BackupDir(dir, ""), Run: c.Run, Paths: c.Paths, List: c.List, Force: c.Force, Own: scope.NewID(time.Now().UTC()),
 		})
 	}
 	if !a.Quiet || refused != nil {

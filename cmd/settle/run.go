@@ -7,10 +7,10 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/mode"
-	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/remote/operator"
 	"github.com/settle-cm/settle/cmd/internal/report/publish"
 	"github.com/settle-cm/settle/cmd/internal/run"
+	"github.com/settle-cm/settle/cmd/internal/run/scope"
 )
 
 // job holds the flags of apply or plan, in one form for both.
@@ -31,7 +31,7 @@ func (a *app) newJob(m mode.Mode, report reportFlags, f runFlags, s selectFlags,
 		Mode: m, Selection: s.selection(), Refresh: f.Refresh, Parallel: f.Parallel, StateDir: f.StateDir, OnMissingState: f.OnMissingState,
 		Grace: time.Duration(f.Grace), LockTimeout: time.Duration(f.LockTimeout), Strict: report.Strict, FailFast: f.FailFast,
 		CleanEnv: f.CleanEnv, NoState: f.NoState, DetailedExitcode: f.DetailedExitcode, Prune: f.Prune, PruneNow: f.PruneNow,
-		Undo: f.Undo, Again: f.Again, Older: f.Older, Follow: f.Follow, Adopt: f.Adopt, Masks: a.newMasks(report.CI),
+		Undo: f.Undo, Again: f.Again, Older: f.Older, Follow: f.Follow, Adopt: f.Adopt, Masks: a.caller.newMasks(report.CI),
 		ReplacesFact: len(values.Fact)+len(values.FactsFile) > 0, InPipeline: os.Getenv("CI") != "" || publish.DetectCI(report.CI) != "none",
 	}}
 }
@@ -41,34 +41,22 @@ func (a *app) newJob(m mode.Mode, report reportFlags, f runFlags, s selectFlags,
 func (a *app) walk(j *job, paths []string) []exit.Ending {
 	ctx, stop := a.signals.Watch(context.Background(), j.Grace)
 	defer stop()
-	j.HasNextLogin = a.guest != nil && a.guest.HasNextLogin
-	if a.guest != nil && !a.guest.HasNextLogin && j.Mode == mode.Plan {
-		j.LastingLogin = a.guest.Login().User()
-	}
 	o := j.LoadOptions(a.inputs(ctx, j.values, paths...))
-	var all []*project.Loaded
+	var all []*scope.Project
 	for _, path := range defaultToSettleYAML(paths) {
 		all = append(all, a.load(ctx, path, o))
 	}
-	if a.guest != nil {
-		if problems, refused := a.guest.RefuseInside(all[0].Places); refused != nil {
-			report := newReport(j.Mode, a.guest.Site.Manifest)
-			report.Problems = problems
-			e := exit.Ending{Refused: refused, Report: &report}
-			e.Finish()
-			return []exit.Ending{e}
-		}
+	if refusal := a.caller.refuseManifest(j.Mode, all[0]); refusal != nil {
+		return refusal
 	}
 	j.Prepare(ctx, all)
-	if a.guest != nil {
-		j.Gate, j.Rollout = a.guest.OpenGate(j.Selection.SelectsAll()), a.guest.Rollout
-	}
+	j.Gate = a.caller.openGate(j.Selection.SelectsAll())
 	return a.runManifests(ctx, j, all)
 }
 
 // runManifests runs the manifests in turn. When one of them is refused, none is run,
 // and the report of each says why.
-func (a *app) runManifests(ctx context.Context, j *job, all []*project.Loaded) []exit.Ending {
+func (a *app) runManifests(ctx context.Context, j *job, all []*scope.Project) []exit.Ending {
 	o := a.publishOptionsOf(j)
 	o.Titled = len(all) > 1
 	show := publish.New(o)
@@ -85,7 +73,7 @@ func (a *app) runManifests(ctx context.Context, j *job, all []*project.Loaded) [
 	}
 	a.signals.Announce(func(by os.Signal) func() { return show.Interrupted(by, j.Grace) })
 	defer a.signals.Announce(nil)
-	blocker := project.FindRefused(all)
+	blocker := scope.FindRefused(all)
 	endings := make([]exit.Ending, len(all))
 	for i, l := range all {
 		l.Report.Labels = j.Labels

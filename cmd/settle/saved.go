@@ -9,7 +9,9 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/project/state"
 	"github.com/settle-cm/settle/cmd/internal/remote/operator"
+	"github.com/settle-cm/settle/cmd/internal/remote/server"
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
+	"github.com/settle-cm/settle/cmd/internal/run/scope"
 )
 
 // runSaved applies the saved plan named by --plan. The plan file determines whether the apply is local or runs on remote
@@ -32,9 +34,8 @@ func (c *applyCommand) runSaved(a *app, j *job) []exit.Ending {
 		j.unreadPlan = refused
 		return a.runRemote(j, &c.Remote, paths, false)
 	case refused != nil:
-		l := &project.Loaded{Report: newReport(j.Mode, c.Plan)}
-		l.Refuse(refused)
-		return a.runManifests(context.Background(), j, []*project.Loaded{l})
+		l := scope.NewProject(newReport(j.Mode, c.Plan), &project.Loaded{Path: c.Plan, Failure: refused})
+		return a.runManifests(context.Background(), j, []*scope.Project{l})
 	}
 	return a.walk(j, paths)
 }
@@ -82,19 +83,19 @@ func (c *applyCommand) checkRemote(paths []string) error {
 }
 
 // planForOperator runs a plan on a target host and sends it to the controller, which saves it.
-func (a *app) planForOperator(j *job, paths []string) []exit.Ending {
-	j.KeepPlan, j.Terms = true, a.guest.Saved.Terms
+func (a *app) planForOperator(g *server.Guest, j *job, paths []string) []exit.Ending {
+	j.KeepPlan, j.Terms = true, g.Saved.Terms
 	endings := a.walk(j, paths)
 	if j.HasPlan() {
-		a.guest.SendPlan(&wire.Plan{Saved: j.Plan(), Terms: j.PlannedTerms})
+		g.SendPlan(&wire.Plan{Saved: j.Plan(), Terms: j.PlannedTerms})
 	}
 	return endings
 }
 
 // applyForOperator applies the controller's saved plan on a target host. It first plans again, and applies only after the
 // controller confirms that the saved plan is still valid on all hosts.
-func (a *app) applyForOperator(j *job, paths []string) []exit.Ending {
-	saved, isRest := a.guest.Saved, a.guest.Earlier != nil
+func (a *app) applyForOperator(g *server.Guest, j *job, paths []string) []exit.Ending {
+	saved, isRest := g.Saved, g.Earlier != nil
 	j.PlanFile, j.Terms = saved.File, saved.Terms
 	if isRest {
 		j.RehearseAfterReboot(saved.Plan.Saved)

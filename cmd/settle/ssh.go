@@ -63,7 +63,7 @@ type relayed struct {
 // relay runs a command over ssh on the hosts that its flags or its manifest select. It returns nil if the command should
 // run locally instead.
 func (a *app) relay(f hostFlags, r relayed) []exit.Ending {
-	if a.guest != nil {
+	if !a.caller.mayRelay() {
 		return nil
 	}
 	if err := f.Remote.Resolve(r.manifest); err != nil {

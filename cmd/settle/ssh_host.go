@@ -97,13 +97,13 @@ func (a *app) serve() error {
 	case *undoCommand:
 		c.Output = "jsonl"
 	default:
-		b.serveRelayed(ctx, general, c)
+		b.serveRelayed(ctx, g, general, c)
 		return nil
 	}
 	report := newReport(mode.Parse(g.Args[0]), g.Site.Manifest)
 	var e exit.Ending
 	if e.Refused = g.Enter(b.inputs(ctx, values).Inputs); e.Refused == nil {
-		e = b.runCommand(nil, c)[0]
+		e = b.runCommand(nil, onTarget{c, g})[0]
 	}
 	if e.Report == nil {
 		e.Report = &report
@@ -118,30 +118,30 @@ func (a *app) serve() error {
 func (a *app) newGuestApp(link *server.Link, g *server.Guest) *app {
 	b := &app{
 		in: strings.NewReader(""), out: terminal.NewStream(link.Events()), err: terminal.NewConsole(io.Discard, terminal.Options{Color: "never", Quiet: true}),
-		canAsk: true, host: a.host, commands: a.commands, guest: g,
+		canAsk: true, host: a.host, commands: a.commands, caller: controller{g},
 	}
 	b.err.SetOutput(link.Log())
 	b.err.SetLevel(a.err.GetLevel())  // Quiet above only turns off progress, which the controller shows
 	b.signals.StopWaiting = func() {} // writes to link never block a run for long
-	b.findEnvironSecrets()
+	b.findEnvironSecrets(g.SendEnvironSecrets)
 	return b
 }
 
 // serveRelayed runs a command other than plan, apply or undo on a target host, and sends its stdout and stderr to the
 // controller.
-func (a *app) serveRelayed(ctx context.Context, general generalFlags, c command) {
+func (a *app) serveRelayed(ctx context.Context, g *server.Guest, general generalFlags, c command) {
 	var out, said strings.Builder
 	a.generalFlags, a.out = general, terminal.NewStream(&out)
 	a.err = terminal.NewConsole(&said, terminal.Options{Color: "never", Quiet: general.Quiet, Verbose: general.Verbose})
-	report := newReport(mode.Parse(a.guest.Args[0]), a.guest.Site.Manifest)
+	report := newReport(mode.Parse(g.Args[0]), g.Site.Manifest)
 	e := exit.Ending{Report: &report}
-	if e.Refused = a.guest.Enter(a.inputs(ctx, valueFlags{}).Inputs); e.Refused == nil {
-		e = append(a.runCommand(nil, c), e)[0]
+	if e.Refused = g.Enter(a.inputs(ctx, valueFlags{}).Inputs); e.Refused == nil {
+		e = append(a.runCommand(nil, onTarget{c, g}), e)[0]
 	}
 	e.Report = &report
 	e.Finish()
 	a.out.Flush()
 	a.err.Flush()
-	a.guest.Print(out.String(), said.String())
-	a.guest.Finish(&report)
+	g.Print(out.String(), said.String())
+	g.Finish(&report)
 }

@@ -10,13 +10,14 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/project/state"
 	"github.com/settle-cm/settle/cmd/internal/run"
+	"github.com/settle-cm/settle/cmd/internal/run/scope"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/journal"
 )
 
 // manifestState is a manifest whose state a command reads or changes, with the way in which that command ends.
 type manifestState struct {
-	*project.Loaded
+	*scope.Project
 	end    exit.Ending
 	format string // of the result
 }
@@ -34,17 +35,14 @@ type stateQuery struct {
 // openState finds the state of a manifest. When it fails it has printed the reason, and end.Refused is set.
 func (a *app) openState(q stateQuery, values valueFlags) *manifestState {
 	o := &manifestState{format: q.format}
-	switch {
-	case q.name == "":
+	if q.name == "" {
 		options := project.LoadOptions{Mode: q.mode, Needs: q.needs, IsLocal: q.isLocal}
 		if q.mode == mode.Owed || q.mode == mode.Forget { // state.FollowRenames needs the state's key
 			options.World.StateDir, _ = journal.Dir(q.dir, os.Getenv, os.Geteuid()) // OpenState reports the error
 		}
-		o.Loaded = a.loadAlone(q.path, options, values)
-	case a.guest != nil: // the operator has sent no manifest
-		o.Loaded = project.FromName(newReport(q.mode, q.path), q.name, a.guest.Project.FormerName)
-	default:
-		o.Loaded = project.FromName(newReport(q.mode, q.path), q.name, "")
+		o.Project = a.loadAlone(q.path, options, values)
+	} else {
+		o.Project = scope.NewProject(newReport(q.mode, q.path), project.FromName(q.path, q.name, a.caller.formerName()))
 	}
 	if o.ToleratedError != nil {
 		a.err.Warn(o.ToleratedError.Error() + ": what it holds now is not known")
@@ -83,14 +81,14 @@ func (a *app) readState(o *manifestState) (snap *journal.Snapshot, memory model.
 // refuseState ends a command with a refusal, in the format that was asked for.
 func (a *app) refuseState(o *manifestState, r *exit.Refusal) []exit.Ending {
 	o.Refuse(r)
-	o.end = a.reportRefusal(o.Loaded, o.format)
+	o.end = a.reportRefusal(o.Project, o.format)
 	return []exit.Ending{o.end}
 }
 
 // warnOfNameConflict warns, before a result, that the state belongs to another manifest with the
 // same name.
 func (a *app) warnOfNameConflict(o *manifestState, m *model.Memory) {
-	if other := run.DescribeNameConflict(context.Background(), o.Loaded, o.Store, m); other != "" {
+	if other := run.DescribeNameConflict(context.Background(), o.Project, o.Store, m); other != "" {
 		a.err.Warn(other)
 	}
 }

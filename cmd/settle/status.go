@@ -14,6 +14,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/project/argfiles"
 	"github.com/settle-cm/settle/cmd/internal/remote/operator"
+	"github.com/settle-cm/settle/cmd/internal/remote/server"
 	"github.com/settle-cm/settle/cmd/internal/report/escape"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
 	"github.com/settle-cm/settle/cmd/internal/run/identity"
@@ -53,12 +54,8 @@ func (c *statusCommand) run(a *app) []exit.Ending {
 		ask = c.askHosts
 	}
 	site, end := ask(a, path)
-	switch {
-	case len(site.Hosts) == 0 || end.Cause != nil:
+	if len(site.Hosts) == 0 || end.Cause != nil {
 		return []exit.Ending{end}
-	case a.guest != nil: // on a target host; the controller chooses the format and exit code
-		a.print(render.Document(site.Hosts[0]))
-		return nil
 	}
 	examine.CompareCommits(context.Background(), site.Hosts, filepath.Dir(path))
 	a.redactFor(c.Output, &site)
@@ -89,22 +86,43 @@ func (c *statusCommand) askHosts(a *app, path string) (site health.SiteStatus, e
 
 // askMachine reads the status of this machine. If the command is refused, the result has no hosts.
 func (c *statusCommand) askMachine(a *app, path string) (health.SiteStatus, exit.Ending) {
-	o := a.openState(stateQuery{mode: mode.Status, path: path, name: c.Name, needs: project.NeedsPlainName, format: c.Output, dir: c.StateDir, isLocal: c.Remote.Local}, c.valueFlags)
+	o := c.openState(a, path)
 	if o.end.Refused != nil {
 		return health.SiteStatus{}, o.end
 	}
-	h := examine.ReadStatus(context.Background(), o.Store, examine.StatusOptions{
-		Now: o.Report.Started, WithRuns: c.Output == "html", IsOutOfService: a.guest != nil && a.guest.IsOutOfService(c.Name),
-	})
-	if visit := identity.DecodeVisit(o.Store.ReadVisit()); a.guest != nil && visit.OwnName() != a.guest.Host {
-		h.KnownAs = visit.OwnName()
-		h.IsMistaken = visit.IsWrongMachine(a.guest.Host, a.guest.NewMachineFinder(c.StateDir, o.Store.Identity))
+	return health.SiteStatus{Hosts: []health.Status{c.readStatus(a, o, false)}}, o.end
+}
+
+// runOnTarget prints a target host's status as JSON. The controller chooses the format and the exit code.
+func (c *statusCommand) runOnTarget(a *app, g *server.Guest) []exit.Ending {
+	o := c.openState(a, cmp.Or(c.Manifest, argfiles.DefaultManifest))
+	if o.end.Refused != nil {
+		return []exit.Ending{o.end}
 	}
+	h := c.readStatus(a, o, g.IsOutOfService(c.Name))
+	if visit := identity.DecodeVisit(o.Store.ReadVisit()); visit.OwnName() != g.Host {
+		h.KnownAs = visit.OwnName()
+		h.IsMistaken = visit.IsWrongMachine(g.Host, g.NewMachineFinder(c.StateDir, o.Store.Identity))
+	}
+	a.print(render.Document(h))
+	return nil
+}
+
+func (c *statusCommand) openState(a *app, path string) *manifestState {
+	return a.openState(stateQuery{
+		mode: mode.Status, path: path, name: c.Name, needs: project.NeedsPlainName, format: c.Output, dir: c.StateDir, isLocal: c.Remote.Local,
+	}, c.valueFlags)
+}
+
+func (c *statusCommand) readStatus(a *app, o *manifestState, isOutOfService bool) health.Status {
+	h := examine.ReadStatus(context.Background(), o.Store, examine.StatusOptions{
+		Now: o.Report.Started, WithRuns: c.Output == "html", IsOutOfService: isOutOfService,
+	})
 	h.Host = cmp.Or(c.Remote.Self(), o.Report.Host)
 	if h.State == health.HostNew { // the user may have forgotten sudo
 		for _, message := range o.Store.OtherUsers(os.Getenv, os.Geteuid()) {
 			a.err.Warn(message)
 		}
 	}
-	return health.SiteStatus{Hosts: []health.Status{h}}, o.end
+	return h
 }

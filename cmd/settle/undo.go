@@ -13,8 +13,10 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/project/argfiles"
 	"github.com/settle-cm/settle/cmd/internal/remote/operator"
+	"github.com/settle-cm/settle/cmd/internal/remote/server"
 	"github.com/settle-cm/settle/cmd/internal/report/publish"
 	"github.com/settle-cm/settle/cmd/internal/run"
+	"github.com/settle-cm/settle/cmd/internal/run/scope"
 	"github.com/settle-cm/settle/cmd/internal/run/undo"
 	"github.com/settle-cm/settle/model"
 )
@@ -72,15 +74,22 @@ func (c *undoCommand) Validate() error {
 }
 
 func (c *undoCommand) run(a *app) []exit.Ending {
-	q := run.UndoRequest{Run: c.Run, Order: undo.Order{Only: c.Only, Force: c.Force, IsSticky: c.Sticky}}
-	if c.LostLogin != "" {
-		q.IsAutomatic, q.Login, q.Worse, q.Detection = true, c.LostLogin, []string{model.CheckLogin}, undo.DetectByLogin
-	}
-	if !c.Yes && !c.DryRun && a.guest == nil && (!a.canAsk || a.Quiet || c.Output != "text" || c.Manifest == "-") {
+	if !c.Yes && !c.DryRun && (!a.canAsk || a.Quiet || c.Output != "text" || c.Manifest == "-") {
 		return a.printRefusal(exit.Refuse(exit.Usage, "undo shows a plan and asks, which needs a terminal and text output: give --dry-run to see the plan, or --yes"))
 	}
 	if endings := c.runRemote(a); endings != nil {
 		return endings
+	}
+	return c.runHere(a)
+}
+
+func (c *undoCommand) runOnTarget(a *app, _ *server.Guest) []exit.Ending { return c.runHere(a) }
+
+// runHere plans the undo on this machine, and applies it unless the flags or the answer to the question forbid that.
+func (c *undoCommand) runHere(a *app) []exit.Ending {
+	q := run.UndoRequest{Run: c.Run, Order: undo.Order{Only: c.Only, Force: c.Force, IsSticky: c.Sticky}}
+	if c.LostLogin != "" {
+		q.IsAutomatic, q.Login, q.Worse, q.Detection = true, c.LostLogin, []string{model.CheckLogin}, undo.DetectByLogin
 	}
 	if c.Yes {
 		return c.walk(a, mode.Apply, q)
@@ -97,7 +106,7 @@ func (c *undoCommand) run(a *app) []exit.Ending {
 // runRemote runs the undo over ssh on the hosts that the flags or the manifest select. It returns nil if the undo should
 // run locally instead.
 func (c *undoCommand) runRemote(a *app) []exit.Ending {
-	if a.guest != nil || c.Name != "" {
+	if c.Name != "" {
 		return nil
 	}
 	m, path := mode.Apply, cmp.Or(c.Manifest, argfiles.DefaultManifest)
@@ -123,11 +132,9 @@ func (c *undoCommand) runRemote(a *app) []exit.Ending {
 // walk plans or applies the undo on this machine, depending on m.
 func (c *undoCommand) walk(a *app, m mode.Mode, q run.UndoRequest) []exit.Ending {
 	const grace = 10 * time.Second
-	j := &run.Request{Mode: m, StateDir: c.StateDir, LockTimeout: time.Duration(c.LockTimeout), Grace: grace, Masks: a.newMasks("none")}
-	if a.guest != nil {
-		j.Gate = a.guest.OpenGate(false) // false: undo runs no health checks, and may restore a state that was broken too
-	}
-	l := project.FromName(newReport(m, c.Name), c.Name, "")
+	j := &run.Request{Mode: m, StateDir: c.StateDir, LockTimeout: time.Duration(c.LockTimeout), Grace: grace, Masks: a.caller.newMasks("none")}
+	j.Gate = a.caller.openGate(false) // false: undo runs no health checks, and may restore a state that was broken too
+	l := scope.NewProject(newReport(m, c.Name), project.FromName(c.Name, c.Name, ""))
 	if c.Name == "" {
 		l = a.loadAlone(c.Manifest, project.LoadOptions{Mode: m, Needs: project.NeedsNameLine}, valueFlags{})
 	}

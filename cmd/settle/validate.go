@@ -11,6 +11,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/project/argfiles"
 	"github.com/settle-cm/settle/cmd/internal/run"
+	"github.com/settle-cm/settle/cmd/internal/run/scope"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -55,10 +56,10 @@ func (c *validateCommand) run(a *app) []exit.Ending {
 		found[i], wrong[i] = argfiles.ListManifests(path)
 	}
 	o.Elsewhere = a.declaredByOthers(ctx, slices.Concat(found...))
-	var all []*project.Loaded
+	var all []*scope.Project
 	for i, path := range paths {
 		if wrong[i] != nil {
-			all = append(all, o.RefuseUnreadable(path, wrong[i]))
+			all = append(all, scope.NewProject(newReport(mode.Validate, path), o.RefuseUnreadable(path, wrong[i])))
 			continue
 		}
 		all = append(all, a.loadListed(ctx, found[i], o)...)
@@ -82,8 +83,8 @@ func (c *validateCommand) run(a *app) []exit.Ending {
 // dropIncluded leaves out files that another file includes. Such a file need not be
 // valid alone, and its problems are reported there. Of files that include each other
 // the first one stays.
-func dropIncluded(all []*project.Loaded) []*project.Loaded {
-	var kept []*project.Loaded
+func dropIncluded(all []*scope.Project) []*scope.Project {
+	var kept []*scope.Project
 	for i, l := range all {
 		part := false
 		for j, other := range all {
@@ -97,7 +98,7 @@ func dropIncluded(all []*project.Loaded) []*project.Loaded {
 }
 
 // includes reports whether a manifest has read another file.
-func includes(l, part *project.Loaded) bool {
+func includes(l, part *scope.Project) bool {
 	if l.Files == nil {
 		return false
 	}
@@ -107,8 +108,8 @@ func includes(l, part *project.Loaded) bool {
 
 // loadListed loads the manifests of a directory, or one file. Files that others of them
 // include are left out.
-func (a *app) loadListed(ctx context.Context, files []string, o project.LoadOptions) []*project.Loaded {
-	var all []*project.Loaded
+func (a *app) loadListed(ctx context.Context, files []string, o project.LoadOptions) []*scope.Project {
+	var all []*scope.Project
 	for _, file := range files {
 		all = append(all, a.load(ctx, file, o))
 	}

@@ -18,8 +18,8 @@ func (l *Loaded) decodeWithHostname(ctx context.Context) {
 	if host != nil {
 		l.Source.Host = func() (map[string]any, error) { usesFacts = true; return host() }
 	}
-	l.Decode(ctx)
-	if l.Refused != nil || !usesFacts {
+	l.decode(ctx)
+	if l.Failure != nil || !usesFacts {
 		return
 	}
 	r := FindHostname(l.Whole)
@@ -30,15 +30,15 @@ func (l *Loaded) decodeWithHostname(ctx context.Context) {
 	if model.UsesNewHostname.In(l.Whole.Edition) && !r.Spec.About().Guarded && !r.IgnoreFailure {
 		next := *l
 		next.Source.Host, next.Source.AnsibleFact = machine.Rename(ctx, r.Name, host, ansible)
-		next.Decode(ctx)
-		if next.Refused != nil || hasHostname(next.Whole, r.Name) {
+		next.decode(ctx)
+		if next.Failure != nil || hasHostname(next.Whole, r.Name) {
 			*l = next
 			return
 		}
 	}
 	if l.options.Mode == mode.Plan || l.options.Mode == mode.Apply {
 		advice := model.Advice{Message: "host.hostname and host.fqdn have the former name until the next run", Suggestion: "apply once more"}
-		l.Report.Warnings = append(l.Report.Warnings, model.Problem{Pos: r.Pos, ID: r.ID(), Advice: advice, Note: true})
+		l.Warnings = append(l.Warnings, model.Problem{Pos: r.Pos, ID: r.ID(), Advice: advice, Note: true})
 	}
 }
 

@@ -20,43 +20,39 @@ import (
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/budget"
 	"github.com/settle-cm/settle/model/secret"
-	inputfiles "github.com/settle-cm/settle/providers/inputs"
-	"github.com/settle-cm/settle/providers/journal"
 	"github.com/settle-cm/settle/resources"
 	"github.com/settle-cm/settle/resources/exec"
 )
 
-// Loaded is one manifest with everything that a command knows about it.
+// Loaded is the result of loading one manifest. Nothing assigns to it afterwards: Reload and the methods that begin with
+// With return a new value.
 type Loaded struct {
-	Report         model.Report
-	Manifest       *model.Manifest // the selected resources; nil when the manifest was refused
-	Whole          *model.Manifest
-	Source         manifests.Source
-	Types          []model.Type    // that have decoded it
-	Files          *argfiles.Files // reads the manifest and its includes
-	Refused        *exit.Refusal
-	ToleratedError *exit.Refusal      // what NeedsResourcesOrName has passed over; then only the name is loaded
-	Secrets        []string           // the values of the manifest's secrets
-	Redactor       *secret.Redactor   // of the secrets; nil without secrets
-	InputFiles     *inputfiles.Memory // the input files of its commands
+	Path     string          // as the user gave it
+	Name     string          // may be known although the manifest is invalid
+	Whole    *model.Manifest // nil after a Failure, or if only Identity is known
+	Identity string          // of the state; set instead of Whole if the command needs nothing else
+	Source   manifests.Source
+	Types    []model.Type     // that have decoded it
+	Files    *argfiles.Files  // reads the manifest and its includes
+	Secrets  []string         // the values of the manifest's secrets
+	Redactor *secret.Redactor // of the secrets; nil without secrets
+
+	Problems, Warnings model.Problems
+	Failure            *exit.Refusal // why the manifest did not load
+	ToleratedError     *exit.Refusal // what NeedsResourcesOrName has passed over; then only the name is loaded
 
 	IsIncomplete bool // it lacks the resources that depend on an encrypted file or on a fact
 
 	Places []entry.Place // where the resources of the first load act; only for a Guest
 
-	Facts  declaredfacts.Facts
-	Guards *declaredfacts.Guards // their answers outlast a further load
-	Peers  manifests.Peers
-	Shared map[string]manifests.SharedFact
-	Guest  Guest         // as in LoadOptions
-	Store  journal.Store // set when the state is opened
-
-	TestsAccess func() bool                              // as in resources.World; nil until a run has opened the state
-	HandOver    func(context.Context, bool) (bool, bool) // the same
+	FactsAtLoad declaredfacts.Facts   // the facts that this load has used, and the facts that it lacked
+	Guards      *declaredfacts.Guards // their answers outlast a further load
+	Peers       manifests.Peers
+	Shared      map[string]manifests.SharedFact
+	Guest       Guest // as in LoadOptions
 
 	options    LoadOptions
-	checkout   *checkout.Dir // see ReadCheckout
-	formerName string        // set by FromName
+	formerName string // set by FromName
 
 	assumed map[string]string // manifests.Source.AssumedFacts of the latest load
 }
@@ -73,7 +69,7 @@ type LoadOptions struct {
 	Readings map[string]model.Reading // of declared facts, from an earlier load
 	Values                            // for its expressions
 
-	AssumesFacts bool // the first load may use usual values of facts; the caller must call ConfirmFacts or DropAssumedFacts
+	AssumesFacts bool // the first load may use usual values of facts; the caller must confirm them or reload
 
 	Gathers []string // the facts that settle gather asks for
 
@@ -110,7 +106,7 @@ type Guest interface {
 // Load reads and decodes one manifest. The result holds its problems.
 func Load(ctx context.Context, path string, o LoadOptions) *Loaded {
 	l := load(ctx, path, o)
-	if l.Refused != nil {
+	if l.Failure != nil {
 		l.fallBackToName(&o)
 	}
 	return l
@@ -141,27 +137,25 @@ func load(ctx context.Context, path string, o LoadOptions) *Loaded {
 	if o.AssumesFacts {
 		src.AssumedFacts = map[string]string{}
 	}
-	l := &Loaded{Report: NewReport(o.Version, o.Mode, path), Source: src, Files: files, InputFiles: &inputfiles.Memory{}, Guest: o.Guest, Guards: &declaredfacts.Guards{}}
-	o.World.Run, o.World.Inputs = l.Report.Run, l.InputFiles
-	o.World.Redact = func() func([]byte, bool) []byte { return l.Redactor.Stream() } // the secrets are known once the manifest is
-	o.World.TestsAccess = func() bool { return l.TestsAccess != nil && l.TestsAccess() }
-	o.World.HandOver = func(ctx context.Context, isPreview bool) (isMeant, hasWorked bool) {
-		if l.HandOver == nil {
-			return false, false
-		}
-		return l.HandOver(ctx, isPreview)
-	}
-	o.World.HasAccess = func() bool { return l.Whole != nil && l.Whole.Access != nil }
-	l.options, l.Facts.Readings = o, o.Readings
+	l := &Loaded{Path: path, Source: src, Files: files, Guest: o.Guest, Guards: &declaredfacts.Guards{}, options: o}
+	l.FactsAtLoad.Readings = o.Readings
 	l.selectSharedFacts()
 	l.decodeWithHostname(ctx)
 	return l
 }
 
-// Decode decodes a manifest that was read, with the facts that are known by now.
-func (l *Loaded) Decode(ctx context.Context) {
-	l.Manifest, l.Whole, l.Source.Readings = nil, nil, l.Facts.Readings
-	o, src, files, path := l.options, l.Source, l.Files, l.Report.Manifest
+// Reload decodes the manifest again, with the facts that are known by now.
+func (l *Loaded) Reload(ctx context.Context, facts declaredfacts.Facts) *Loaded {
+	next := *l
+	next.FactsAtLoad = facts
+	next.decode(ctx)
+	return &next
+}
+
+// decode completes a Loaded that has not been returned yet.
+func (l *Loaded) decode(ctx context.Context) {
+	l.Whole, l.Source.Readings = nil, l.FactsAtLoad.Readings
+	o, src, files, path := l.options, l.Source, l.Files, l.Path
 	read, err := l.read(ctx)
 	if err != nil {
 		*l = *o.newAbandoned(ctx, path, err)
@@ -179,7 +173,7 @@ func (l *Loaded) Decode(ctx context.Context) {
 	if m != nil {
 		warnings = dropRefreshed(warnings, m, o.Refresh)
 		warnings = append(warnings, l.makeRedactor(m, src.Environ)...)
-		for _, err := range l.Facts.SetUnread(m, read.Facts) {
+		for _, err := range l.FactsAtLoad.SetUnread(m, read.Facts) {
 			warnings = append(warnings, l.newWarning(l.Redactor.Redact(err.Error()), ""))
 		}
 	}
@@ -193,18 +187,18 @@ func (l *Loaded) Decode(ctx context.Context) {
 	if o.Strict {
 		problems, warnings = RefuseWarnings(problems, warnings)
 	}
-	l.Report.Problems, l.Report.Warnings = problems, warnings
+	l.Problems, l.Warnings = problems, warnings
 	if m != nil {
-		l.Report.Name = m.Name
+		l.Name = m.Name
 	}
 	switch {
 	case ctx.Err() != nil:
-		l.Refuse(exit.Refuse(exit.Unreadable, "%s: %w", path, context.Cause(ctx)))
+		l.Failure = exit.Refuse(exit.Unreadable, "%s: %w", path, context.Cause(ctx))
 	case len(problems) > 0:
-		l.Report.Name = read.Name
-		l.Refuse(exit.Refuse(exit.Invalid, "%s: %s", path, model.CountNoun(len(problems), "problem")))
+		l.Name = read.Name
+		l.Failure = exit.Refuse(exit.Invalid, "%s: %s", path, model.CountNoun(len(problems), "problem"))
 	default:
-		l.Manifest, l.Whole = m, m
+		l.Whole = m
 	}
 }
 
@@ -236,8 +230,6 @@ func (o *LoadOptions) readManifest(ctx context.Context, path string) (manifests.
 	if o.Guest == nil {
 		return argfiles.ReadManifest(ctx, path, o.Stdin)
 	}
-	o.World.Site = o.Guest
-	o.World.AskController = o.Guest.AskController
 	return o.Guest.ReadManifest(ctx, path)
 }
 
@@ -265,15 +257,15 @@ const loadMemory = 560 << 20
 func (o *LoadOptions) newAbandoned(ctx context.Context, path string, err error) *Loaded {
 	l := o.RefuseUnreadable(path, err)
 	if ctx.Err() == nil {
-		l.Report.Problems = model.Problems{l.newWarning("the manifest is too large to load: "+err.Error(), "split it into several manifests; or set "+budget.LargeVariable+"=1")}
-		l.Refuse(exit.Refuse(exit.Invalid, "%s: 1 problem", path))
+		l.Problems = model.Problems{l.newWarning("the manifest is too large to load: "+err.Error(), "split it into several manifests; or set "+budget.LargeVariable+"=1")}
+		l.Failure = exit.Refuse(exit.Invalid, "%s: 1 problem", path)
 	}
 	return l
 }
 
 // Refuse returns a manifest that is refused before it is decoded.
 func (o *LoadOptions) Refuse(path string, r *exit.Refusal) *Loaded {
-	return &Loaded{Report: NewReport(o.Version, o.Mode, path), Refused: r}
+	return &Loaded{Path: path, Failure: r}
 }
 
 // RefuseUnreadable returns a manifest that is refused because it cannot be read.
@@ -334,29 +326,33 @@ func (l *Loaded) warnNamedSecrets(m *model.Manifest) []model.Problem {
 	return warnings
 }
 
-// FindRefused returns the first manifest that is refused, or nil.
-func FindRefused(all []*Loaded) *Loaded {
-	for _, l := range all {
-		if l.Refused != nil {
-			return l
-		}
-	}
-	return nil
-}
-
-// AbsolutePath returns the absolute path of a manifest as the user names it. It is ""
-// for standard input, and for a manifest without a name, whose path is its identity.
-func (l *Loaded) AbsolutePath() string {
-	if l.Manifest.Name == "" || l.Manifest.Path == "-" {
-		return ""
-	}
-	return l.Source.Identity
-}
-
-// RecoverSource reads the manifest of a run that was refused before it read that file, as for a missing --var-file.
-func (l *Loaded) RecoverSource(ctx context.Context) {
-	info, err := os.Stat(l.Report.Manifest)
+// WithSource returns l with the text of its manifest, if the load failed before it read that file, as for a missing --var-file.
+func (l *Loaded) WithSource(ctx context.Context) *Loaded {
+	next := *l
+	info, err := os.Stat(l.Path)
 	if l.Source.Bytes == nil && err == nil && info.Mode().IsRegular() {
-		l.Source, _, _ = argfiles.ReadManifest(ctx, l.Report.Manifest, strings.NewReader("")) // without it, the run is not stored
+		next.Source, _, _ = argfiles.ReadManifest(ctx, l.Path, strings.NewReader("")) // without it, the run is not stored
 	}
+	return &next
+}
+
+// WithSecrets returns l with other secrets.
+func (l *Loaded) WithSecrets(secrets []string) *Loaded {
+	next := *l
+	next.Secrets = secrets
+	next.Redactor, _ = secret.New(secrets) // the load that found them has warned of short secrets
+	return &next
+}
+
+// newWarning returns a warning about the manifest as a whole.
+func (l *Loaded) newWarning(message, suggestion string) model.Problem {
+	return model.Problem{Pos: model.Pos{File: l.Path}, Advice: model.Advice{Message: message, Suggestion: suggestion}}
+}
+
+// noteSubmodules returns notes about outdated git submodules. Over ssh, the controller reports them instead.
+func (l *Loaded) noteSubmodules(ctx context.Context) model.Problems {
+	if l.Guest != nil {
+		return nil
+	}
+	return checkout.NoteSubmodules(ctx, l.Path, l.Files.Paths)
 }

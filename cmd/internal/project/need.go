@@ -5,7 +5,6 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/manifests"
-	"github.com/settle-cm/settle/model"
 )
 
 // A Need is how much of a manifest must be valid for a command. Commands that only use the state need just the manifest's
@@ -51,20 +50,19 @@ func (n Need) readName(src manifests.Source) manifests.Result {
 // fallBackToName accepts a manifest that failed to load if its name is known, and the command needs nothing more.
 func (l *Loaded) fallBackToName(o *LoadOptions) {
 	switch {
-	case o.Needs == NeedsResourcesOrName && l.Refused.Code == exit.Invalid:
+	case o.Needs == NeedsResourcesOrName && l.Failure.Code == exit.Invalid:
 		if m := readName(l.Source).Manifest; m != nil {
-			l.Manifest = m
 			l.Whole = m
-			l.ToleratedError = l.Refused
-			l.Refused = nil
+			l.ToleratedError = l.Failure
+			l.Failure = nil
 		}
 	case o.Needs == NeedsPlainName:
 		if !o.IsLocal && l.hasHostsKey() { // do not report this machine's state instead of the hosts'
 			return
 		}
 		if identity := l.findIdentity(); identity != "" {
-			l.Manifest = &model.Manifest{Identity: identity}
-			l.Refused = nil
+			l.Identity = identity
+			l.Failure = nil
 		}
 	}
 }

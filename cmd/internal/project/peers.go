@@ -13,28 +13,6 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// Gather returns the named facts of this host, and which facts of other hosts its manifest uses. It reads declared facts
-// without applying their dependencies. Built-in facts are returned even if the manifest fails to load, because an outdated
-// facts file may be the cause.
-func (l *Loaded) Gather(ctx context.Context, names []string) declaredfacts.Gathering {
-	for l.Refused == nil && ctx.Err() == nil {
-		var ids []string
-		for _, fact := range l.Facts.Unread {
-			ids = append(ids, fact.ID)
-		}
-		if !l.Facts.Read(ctx, ids, nil) {
-			break
-		}
-		l.Decode(ctx)
-	}
-	g := declaredfacts.Gathering{Offers: map[string]declaredfacts.Offer{}, Reads: l.Peers.Reads, Missing: l.Peers.Missing}
-	g.IsIncomplete = l.IsIncomplete || len(l.Facts.Unread) > 0
-	for _, name := range names {
-		g.Offers[name] = l.Offer(ctx, name, l.Facts.Readings)
-	}
-	return g
-}
-
 // Offer returns one fact of this host for sharing with other hosts. A declared fact is taken from readings if present, and
 // read from the machine otherwise.
 func (l *Loaded) Offer(ctx context.Context, name string, readings map[string]model.Reading) declaredfacts.Offer {
@@ -56,7 +34,7 @@ func (l *Loaded) Offer(ctx context.Context, name string, readings map[string]mod
 	switch {
 	case err != nil:
 		return declaredfacts.Offer{Problem: l.Redactor.Redact(err.Error())}
-	case v == nil && l.Refused != nil:
+	case v == nil && l.Failure != nil:
 		return declaredfacts.Offer{Problem: "the manifest does not load on the host"}
 	case v == nil:
 		return declaredfacts.Offer{Problem: "the host has no such fact to share"}

@@ -19,10 +19,11 @@ func openState(t *testing.T, text string, o LoadOptions) string {
 	}
 	o.SupplyHosts = func(manifests.Source, *manifests.Inputs) *exit.Refusal { return nil }
 	l := Load(t.Context(), path, o)
-	if refused := l.OpenState(t.TempDir()); refused != nil {
+	store, err := l.LocateState(t.TempDir())
+	if l.Failure != nil || err != nil {
 		return "-"
 	}
-	return strings.Replace(l.Store.Identity, path, "path", 1)
+	return strings.Replace(store.Identity, path, "path", 1)
 }
 
 func TestWhichStateACommandFinds(t *testing.T) {

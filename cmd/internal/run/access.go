@@ -10,9 +10,9 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/mode"
-	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/run/lockout"
 	"github.com/settle-cm/settle/cmd/internal/run/lockout/tested"
+	"github.com/settle-cm/settle/cmd/internal/run/scope"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/resources"
 )
@@ -22,7 +22,7 @@ const accessTopic = "logins"
 
 // TestAccess tests that the admins under the manifest's `access` key can log in, and finds forbidden login methods. l must
 // have been passed to Prepare. If the manifest is refused, there are no rows.
-func (j *Request) TestAccess(ctx context.Context, l *project.Loaded) (rows model.AccessRows, violations model.Openings) {
+func (j *Request) TestAccess(ctx context.Context, l *scope.Project) (rows model.AccessRows, violations model.Openings) {
 	switch {
 	case l.Refused != nil:
 	case l.Whole.Access == nil:
@@ -42,7 +42,7 @@ func (j *Request) TestAccess(ctx context.Context, l *project.Loaded) (rows model
 
 // findViolations finds the login methods that `access` forbids. It reads previously removed keys and addresses from the
 // state.
-func (j *Request) findViolations(ctx context.Context, l *project.Loaded) model.Openings {
+func (j *Request) findViolations(ctx context.Context, l *scope.Project) model.Openings {
 	var former tested.Memory
 	if store, err := l.LocateState(j.StateDir); err == nil && l.Whole.Identity != "" {
 		former = tested.DecodeMemory(store.ReadAccess())
@@ -61,7 +61,7 @@ func describeUnknown(list *model.Access) model.Problem {
 	}}
 }
 
-func refuseAccess(l *project.Loaded, problems ...model.Problem) *exit.Refusal {
+func refuseAccess(l *scope.Project, problems ...model.Problem) *exit.Refusal {
 	if len(problems) == 0 {
 		return nil
 	}

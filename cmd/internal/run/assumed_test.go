@@ -11,6 +11,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/run"
+	"github.com/settle-cm/settle/cmd/internal/run/scope"
 	"github.com/settle-cm/settle/manifests"
 )
 
@@ -39,7 +40,7 @@ type assumption struct {
 }
 
 // prepare loads the manifest in dir and reads its facts. It also reports whether the first load was the only one.
-func (c assumption) prepare(t *testing.T, dir string) (l *project.Loaded, isLoadedOnce bool) {
+func (c assumption) prepare(t *testing.T, dir string) (l *scope.Project, isLoadedOnce bool) {
 	t.Helper()
 	manifest := "edition: 3\nresources:\n  - db: [main: {dir: '" + dir + "', " + c.properties + "}]\n" + c.resource
 	files := map[string]string{"settle.yaml": manifest, "first.yaml": "resources: [exec: [a: {command: 'true'}]]", "types/db/type.yaml": clusterType}
@@ -62,11 +63,11 @@ func (c assumption) prepare(t *testing.T, dir string) (l *project.Loaded, isLoad
 	if c.given != "" {
 		opts.Facts = []manifests.Given{{Key: "db#main/cluster", Text: c.given}}
 	}
-	var all []*project.Loaded
+	var all []*scope.Project
 	if c.isSecond {
-		all = append(all, project.Load(t.Context(), filepath.Join(dir, "first.yaml"), opts))
+		all = append(all, scope.Load(t.Context(), filepath.Join(dir, "first.yaml"), opts))
 	}
-	l = project.Load(t.Context(), filepath.Join(dir, "settle.yaml"), opts)
+	l = scope.Load(t.Context(), filepath.Join(dir, "settle.yaml"), opts)
 	first := l.Whole
 	c.request.Prepare(t.Context(), append(all, l))
 	if l.Refused != nil {

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/mode"
-	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/project/state"
+	"github.com/settle-cm/settle/cmd/internal/run/scope"
 	"github.com/settle-cm/settle/cmd/internal/run/walk"
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/model"
@@ -18,7 +18,7 @@ import (
 // readFactsEarly reads facts before the run and reloads the manifest with them. It plans the resources that each fact requires,
 // and reads the fact only if none of them needs a change. It does nothing if the state shows that the run may have to wait
 // or will be refused.
-func (j *Request) readFactsEarly(ctx context.Context, l *project.Loaded) {
+func (j *Request) readFactsEarly(ctx context.Context, l *scope.Project) {
 	if l.Refused != nil || len(l.Facts.Unread) == 0 {
 		return
 	}
@@ -45,14 +45,14 @@ func (j *Request) readFactsEarly(ctx context.Context, l *project.Loaded) {
 			return
 		}
 		if goesOn || len(required) > 0 { // reload even without a new fact: types cache planned state
-			l.Decode(ctx)
+			l.Reload(ctx)
 		}
 	}
 }
 
 // peekState reads the state without locking it. ok is false if the state is unreadable, or if an apply would find it locked
 // or paused.
-func (j *Request) peekState(l *project.Loaded) (memory model.Memory, lost *recovery, ok bool) {
+func (j *Request) peekState(l *scope.Project) (memory model.Memory, lost *recovery, ok bool) {
 	store, err := l.LocateState(j.StateDir)
 	if err != nil || j.NoState || l.Manifest.Identity == "" {
 		return model.Replay(nil), nil, true
@@ -88,7 +88,7 @@ func (r *run) readFacts(ctx context.Context, ready []string) {
 
 // updateForNames updates the state for resources whose names have changed: corrected commands, and names with a fact that
 // has now been read. It returns the records to append to the journal.
-func (m *runState) updateForNames(l *project.Loaded, hasWalked bool) []model.Record {
+func (m *runState) updateForNames(l *scope.Project, hasWalked bool) []model.Record {
 	if m.locked == nil {
 		l.Facts.MoveRefreshes(l.Whole, m.Owed, &m.Memory, l.Report.Run)
 		state.FollowRenames(l.Whole, &m.Memory)

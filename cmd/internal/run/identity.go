@@ -7,10 +7,10 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
-	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/project/state"
 	"github.com/settle-cm/settle/cmd/internal/run/identity"
 	"github.com/settle-cm/settle/cmd/internal/run/prune"
+	"github.com/settle-cm/settle/cmd/internal/run/scope"
 	"github.com/settle-cm/settle/cmd/internal/run/undo"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/model"
@@ -139,7 +139,7 @@ func (r *run) describeHost() identity.Host {
 }
 
 // listLacking implements identity.Host.ListLacking. A variable file or an inventory is assumed to set every variable.
-func listLacking(l *project.Loaded, names []string) []string {
+func listLacking(l *scope.Project, names []string) []string {
 	in := &l.Source
 	if len(in.VarFiles) > 0 || in.Inventory != nil && in.Inventory() != nil {
 		return nil
@@ -216,7 +216,7 @@ func (r *run) restorePreviousCommit(record *undo.Record) error {
 
 // DescribeNameConflict returns a warning if the state belongs to another manifest file with the same name, or "". It is for
 // read-only commands, whose checkout may be older than the checkout last applied.
-func DescribeNameConflict(ctx context.Context, l *project.Loaded, store journal.Store, m *model.Memory) string {
+func DescribeNameConflict(ctx context.Context, l *scope.Project, store journal.Store, m *model.Memory) string {
 	rival := journal.FindRival(m.Manifest, l.AbsolutePath())
 	if rival == "" || store.Identity != l.Manifest.Identity {
 		return ""

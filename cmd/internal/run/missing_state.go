@@ -9,8 +9,8 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/health"
 	"github.com/settle-cm/settle/cmd/internal/mode"
-	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/project/state"
+	"github.com/settle-cm/settle/cmd/internal/run/scope"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/journal"
 )
@@ -22,12 +22,12 @@ type recovery struct {
 	handled map[string]bool // see journal.Outdated
 }
 
-func (j *Request) chooseOnMissingState(l *project.Loaded) string {
+func (j *Request) chooseOnMissingState(l *scope.Project) string {
 	return cmp.Or(j.OnMissingState, l.Manifest.OnMissingState, os.Getenv("SETTLE_ON_MISSING_STATE"))
 }
 
 // newRecovery returns the recovery that a state needs, or nil.
-func (j *Request) newRecovery(l *project.Loaded, isFound bool, marker *journal.Outdated) *recovery {
+func (j *Request) newRecovery(l *scope.Project, isFound bool, marker *journal.Outdated) *recovery {
 	isCurrent := isFound && marker == nil
 	if isCurrent || j.chooseOnMissingState(l) != "refresh" {
 		return nil
@@ -139,7 +139,7 @@ func (r *run) checkOnMissingState(problem, advice string) *exit.Refusal {
 
 // recordRecovery writes the recovery's work to the journal, and then removes the marker of an outdated state. The marker
 // stays while an unread fact may hide a subscriber. In a plan, only the memory changes.
-func (m *runState) recordRecovery(l *project.Loaded) error {
+func (m *runState) recordRecovery(l *scope.Project) error {
 	hasMarker := m.outdated != nil && m.locked != nil
 	if err := m.Append(m.recovery.update(l.Whole, &m.Memory), hasMarker); err != nil || !hasMarker {
 		return err

@@ -6,15 +6,15 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/health/timer"
 	"github.com/settle-cm/settle/cmd/internal/mode"
-	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/project/state"
+	"github.com/settle-cm/settle/cmd/internal/run/scope"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/journal"
 )
 
 // newLockHolder returns the lock holder record for this process, including the run's origin (commit, user, timer) for the
 // history.
-func (j *Request) newLockHolder(ctx context.Context, l *project.Loaded) journal.Holder {
+func (j *Request) newLockHolder(ctx context.Context, l *scope.Project) journal.Holder {
 	h := state.DescribeProcess(l.Report.Run, l.Report.Started, j.Labels)
 	h.IsPartial = !j.Selection.SelectsAll()
 	if l.Guest != nil {
@@ -34,7 +34,7 @@ func (r *run) recordRefusal(ctx context.Context) {
 	if r.Mode != mode.Apply || r.NoState {
 		return
 	}
-	r.l.RecoverSource(ctx)
+	r.l.Loaded = r.l.WithSource(ctx)
 	store, err := r.l.LocateState(r.StateDir)
 	if err != nil || store.Identity == "" {
 		return

@@ -5,14 +5,15 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/project"
+	"github.com/settle-cm/settle/cmd/internal/run/scope"
 	"github.com/settle-cm/settle/model"
 )
 
 // resolveRefreshes finds the resources of --refresh and returns their references with
 // types. A resource that no manifest has, or that is not part of this run, is a mistake
 // in the command line: then all manifests are refused.
-func resolveRefreshes(all []*project.Loaded, refs []string) []string {
-	if len(refs) == 0 || project.FindRefused(all) != nil {
+func resolveRefreshes(all []*scope.Project, refs []string) []string {
+	if len(refs) == 0 || scope.FindRefused(all) != nil {
 		return refs
 	}
 	var selected, whole []*model.Manifest
@@ -95,7 +96,7 @@ func oweByHand(m *model.Manifest, refs []string, run string) (records []model.Re
 
 // oweRefreshes owes a refresh to each resource of --refresh. An apply records that before
 // anything runs, so that a refresh that fails stays owed.
-func (m *runState) oweRefreshes(l *project.Loaded, refs []string) error {
+func (m *runState) oweRefreshes(l *scope.Project, refs []string) error {
 	records := oweByHand(l.Manifest, refs, l.Report.Run)
 	if len(records) == 0 {
 		return nil

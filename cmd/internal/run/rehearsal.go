@@ -8,7 +8,7 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/mode"
-	"github.com/settle-cm/settle/cmd/internal/project"
+	"github.com/settle-cm/settle/cmd/internal/run/scope"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/engine"
 )
@@ -17,7 +17,7 @@ import (
 // so that a run over ssh can stop before any host changes.
 
 // warnOfRefusal adds a warning to a plan that the apply will refuse to start.
-func (m *runState) warnOfRefusal(l *project.Loaded, message, suggestion string) {
+func (m *runState) warnOfRefusal(l *scope.Project, message, suggestion string) {
 	l.Warn("apply will refuse: "+message, suggestion)
 	if m.refusal == nil {
 		m.refusal = new(l.Report.Warnings[len(l.Report.Warnings)-1])

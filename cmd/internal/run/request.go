@@ -15,6 +15,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/redact"
 	"github.com/settle-cm/settle/cmd/internal/run/lockout"
+	"github.com/settle-cm/settle/cmd/internal/run/scope"
 	"github.com/settle-cm/settle/cmd/internal/runinfo"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/journal"
@@ -52,7 +53,7 @@ type Request struct {
 	// Follow says that the checkout is that of a branch which the host pulls.
 	Follow bool
 	Login  lockout.Login // nil unless the run has come over ssh
-	// LastingLogin is the account of a plan over ssh that names no next login. Else it is "".
+	// LastingLogin is the account of a run over ssh that names no next login. Else it is "".
 	LastingLogin string
 	// Machine stands in for sshd, sudo and the firewall in a test without root. Else it is nil.
 	Machine      *lockout.Machine
@@ -68,28 +69,25 @@ type Request struct {
 	// Admitted is called when an apply has passed the rules that refuse a run, before its first resource. It may be nil.
 	Admitted func()
 
-	made     *model.SavedPlan  // the plan that this request has made
-	loaded   []*project.Loaded // all manifests of this command
-	together []string          // absolute paths of all manifests of this command
-	saved    *model.SavedPlan  // the plan that apply is held to
+	made     *model.SavedPlan // the plan that this request has made
+	loaded   []*scope.Project // all manifests of this command
+	together []string         // absolute paths of all manifests of this command
+	saved    *model.SavedPlan // the plan that apply is held to
 
 	planned  map[string]model.SavedDecision // of saved, by id
 	readings map[string]model.Reading       // the facts that the plan of --confirm has read
 
-	lookedAt map[*project.Loaded]string // the position of the journal at the look-ahead
-	tallies  map[*project.Loaded]*Tally // of the manifests that were applied
+	lookedAt map[*scope.Project]string // the position of the journal at the look-ahead
+	tallies  map[*scope.Project]*Tally // of the manifests that were applied
 }
 
 // World returns the settings that resource types need: of this process and of the flags.
 func (j *Request) World() resources.World {
-	w := resources.World{Environ: os.Environ(), CleanEnv: j.CleanEnv, Grace: j.Grace, Login: j.LastingLogin}
-	if j.Masks != nil {
-		w.RedactCommand = j.Masks.CollectMasks
+	o := scope.WorldOptions{StateDir: j.StateDir, NoState: j.NoState, CleanEnv: j.CleanEnv, Grace: j.Grace, Masks: j.Masks}
+	if j.Mode == mode.Plan {
+		o.Login = j.LastingLogin
 	}
-	if !j.NoState {
-		w.StateDir, _ = journal.Dir(j.StateDir, os.Getenv, os.Geteuid()) // openState reports the error
-	}
-	return w
+	return scope.NewWorld(o)
 }
 
 // LoadOptions returns how to load the manifests of the request.
@@ -102,7 +100,7 @@ func (j *Request) LoadOptions(values project.Values) project.LoadOptions {
 
 // Prepare selects the resources of the loaded manifests, and refuses those that cannot run. It sees
 // every manifest before any runs, so that nothing runs when one of them has a problem.
-func (j *Request) Prepare(ctx context.Context, all []*project.Loaded) {
+func (j *Request) Prepare(ctx context.Context, all []*scope.Project) {
 	j.loaded = all
 	for i, l := range all {
 		l.Facts.SkipCommands = j.SkipGuards
@@ -129,7 +127,7 @@ func (j *Request) Prepare(ctx context.Context, all []*project.Loaded) {
 
 // checkPermission refuses a manifest that this user, or this system, cannot run. It is
 // checked before anything runs.
-func (j *Request) checkPermission(l *project.Loaded) {
+func (j *Request) checkPermission(l *scope.Project) {
 	if runtime.GOOS == "windows" {
 		l.Refuse(exit.Refuse(exit.Usage, "%s: settle %s does not work on Windows; validate, graph, list, schema and explain do", l.Report.Manifest, j.Mode))
 		return
@@ -188,7 +186,7 @@ func (j *Request) sum(create bool) model.KeyedSum {
 // wait for commands. Without it the scheduler's monitor wakes every 20 µs to take
 // a processor from a job that waits: with two jobs on two cores that was a third
 // of all context switches and a twentieth of the CPU time. GOMAXPROCS wins.
-func addProcessor(j *Request, all []*project.Loaded) {
+func addProcessor(j *Request, all []*scope.Project) {
 	most := 0
 	for _, l := range all {
 		if l.Manifest != nil {

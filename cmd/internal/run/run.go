@@ -24,7 +24,6 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/checkout"
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/mode"
-	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/project/state"
 	"github.com/settle-cm/settle/cmd/internal/run/backup"
 	"github.com/settle-cm/settle/cmd/internal/run/identity"
@@ -56,7 +55,7 @@ type Progress interface {
 // run is the plan or the apply of one manifest.
 type run struct {
 	*Request
-	l     *project.Loaded
+	l     *scope.Project
 	show  Progress
 	scope *scope.Run
 	state *runState
@@ -81,7 +80,7 @@ type run struct {
 
 // Run plans or applies one manifest that was passed to Prepare, and returns how the run ended. When Run returns, l.Report
 // is complete.
-func (j *Request) Run(ctx context.Context, l *project.Loaded, show Progress) exit.Ending {
+func (j *Request) Run(ctx context.Context, l *scope.Project, show Progress) exit.Ending {
 	r := j.newRun(l, show)
 	r.end.Detailed = j.DetailedExitcode
 	if !r.open(ctx) {
@@ -111,7 +110,7 @@ func (j *Request) Run(ctx context.Context, l *project.Loaded, show Progress) exi
 	return r.end
 }
 
-func (j *Request) newRun(l *project.Loaded, show Progress) *run {
+func (j *Request) newRun(l *scope.Project, show Progress) *run {
 	shared := &scope.Run{
 		Project: l, World: j.World(), Progress: show,
 		IsPlan: j.Mode == mode.Plan, Selection: j.Selection, SkipGuards: j.SkipGuards, Again: j.Again, Strict: j.Strict && j.Mode == mode.Apply,

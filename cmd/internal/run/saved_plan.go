@@ -9,9 +9,9 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/health"
-	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/project/argfiles"
 	"github.com/settle-cm/settle/cmd/internal/project/state"
+	"github.com/settle-cm/settle/cmd/internal/run/scope"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -46,7 +46,7 @@ func (j *Request) followPlan(saved *model.SavedPlan) {
 
 // checkSavable refuses to save a plan for a manifest without state, because applying it later compares
 // the state, and one that does not know which resources exist.
-func (j *Request) checkSavable(l *project.Loaded) {
+func (j *Request) checkSavable(l *scope.Project) {
 	if !j.savesPlan() || l.Refused != nil {
 		return
 	}
@@ -61,7 +61,7 @@ func (j *Request) checkSavable(l *project.Loaded) {
 var orderOf = map[bool]string{false: "late", true: "first"}
 
 // checkSavedPlan compares a saved plan with the manifest and the state, under the lock.
-func (j *Request) checkSavedPlan(l *project.Loaded, known *runState) *exit.Refusal {
+func (j *Request) checkSavedPlan(l *scope.Project, known *runState) *exit.Refusal {
 	if j.saved == nil {
 		return nil
 	}
@@ -125,7 +125,7 @@ func (j *Request) refuseStale(cause string) *exit.Refusal {
 }
 
 // sumFiles returns the sums of the files that a manifest was read from.
-func sumFiles(l *project.Loaded, sum model.KeyedSum) model.PlannedFiles {
+func sumFiles(l *scope.Project, sum model.KeyedSum) model.PlannedFiles {
 	files := model.PlannedFiles{filepath.Base(l.Source.Path): sum(string(l.Source.Bytes))}
 	for path, text := range l.Files.Read {
 		if short, err := filepath.Rel(l.Source.Dir, path); err == nil {

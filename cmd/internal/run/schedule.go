@@ -6,9 +6,9 @@ import (
 	"sync"
 
 	"github.com/settle-cm/settle/cmd/internal/mode"
-	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/run/prune"
 	"github.com/settle-cm/settle/cmd/internal/run/schedule"
+	"github.com/settle-cm/settle/cmd/internal/run/scope"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/files"
 	"github.com/settle-cm/settle/providers/journal"
@@ -80,7 +80,7 @@ func (r *run) saveHistory() error {
 }
 
 // findSameName returns the manifest file that last applied this state if it is a different file, or "".
-func findSameName(recorded string, l *project.Loaded) string {
+func findSameName(recorded string, l *scope.Project) string {
 	if _, err := os.Stat(recorded); err == nil && l.Whole.Path == "-" {
 		return recorded
 	}
@@ -89,7 +89,7 @@ func findSameName(recorded string, l *project.Loaded) string {
 
 // listOtherClaims returns the objects declared by the other manifests in the state directory and by the other manifests on
 // the command line.
-func (r *run) listOtherClaims(l *project.Loaded, sum model.KeyedSum) [][]byte {
+func (r *run) listOtherClaims(l *scope.Project, sum model.KeyedSum) [][]byte {
 	lists := slices.DeleteFunc(l.Store.ReadOtherObjects(), func(list []byte) bool { return r.isOfAdoptedName(prune.NameManifest(list)) })
 	for _, other := range r.loaded {
 		if other != l && other.Whole != nil {

@@ -6,13 +6,14 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/project"
+	"github.com/settle-cm/settle/cmd/internal/run/scope"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/spelling"
 )
 
 // SelectResources reduces each manifest to its selected resources, and returns the selection with a type in
 // front of every name. A name or a tag that is in no manifest, and a name that several resources have, refuse all manifests.
-func SelectResources(all []*project.Loaded, s model.Selection) model.Selection {
+func SelectResources(all []*scope.Project, s model.Selection) model.Selection {
 	var manifests []*model.Manifest
 	var paths []string
 	for _, l := range all {
@@ -90,7 +91,7 @@ func suggestName(word string, known []string, otherwise string) string {
 
 // CheckSelection refuses names of --only, --tags and --refresh that a manifest does not have.
 func (j *Request) CheckSelection(m *model.Manifest) *exit.Refusal {
-	all := []*project.Loaded{{Report: model.Report{Manifest: m.Path}, Manifest: m, Whole: m}}
+	all := []*scope.Project{scope.NewProject(model.Report{Manifest: m.Path}, &project.Loaded{Whole: m})}
 	SelectResources(all, j.Selection)
 	resolveRefreshes(all, j.Refresh)
 	return all[0].Refused

@@ -8,8 +8,8 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/mode"
-	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/project/state"
+	"github.com/settle-cm/settle/cmd/internal/run/scope"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/engine"
 	"github.com/settle-cm/settle/providers/journal"
@@ -102,7 +102,7 @@ func (r *run) readPlanState(store journal.Store) (*runState, *exit.Refusal) {
 }
 
 // lockState locks and reads the state, for an apply or for settle undo. A pause (settle pause) blocks only an apply.
-func lockState(ctx context.Context, j *Request, l *project.Loaded, store journal.Store, isApply bool) (*runState, *exit.Refusal) {
+func lockState(ctx context.Context, j *Request, l *scope.Project, store journal.Store, isApply bool) (*runState, *exit.Refusal) {
 	me := j.newLockHolder(ctx, l)
 	me.IsPartial = me.IsPartial || !isApply
 	locked, err := store.Lock(ctx, j.LockTimeout, me)
@@ -129,7 +129,7 @@ func lockState(ctx context.Context, j *Request, l *project.Loaded, store journal
 }
 
 // checkPaused refuses an apply of a paused manifest.
-func checkPaused(store journal.Store, l *project.Loaded) *exit.Refusal {
+func checkPaused(store journal.Store, l *scope.Project) *exit.Refusal {
 	pause, err := store.Paused(time.Now())
 	if err == nil && pause != nil {
 		l.Report.Causes = []model.Cause{{Kind: model.CausePaused}}
@@ -140,7 +140,7 @@ func checkPaused(store journal.Store, l *project.Loaded) *exit.Refusal {
 
 // reportOwed adds the number of pending refreshes to the report of an apply that is locked out or paused, so that
 // monitoring does not read zero.
-func reportOwed(store journal.Store, l *project.Loaded) {
+func reportOwed(store journal.Store, l *scope.Project) {
 	if snap, err := store.Read(); err == nil {
 		memory := snap.Memory()
 		l.Report.State.Found = snap.Found
@@ -176,7 +176,7 @@ func (m *runState) abandon() error {
 
 // RecordLateError adds an error in writing a report to the history of a run that has already ended. If another run has
 // taken the lock since, only the exit code shows the error.
-func (j *Request) RecordLateError(ctx context.Context, l *project.Loaded, e exit.Ending) {
+func (j *Request) RecordLateError(ctx context.Context, l *scope.Project, e exit.Ending) {
 	if j.NoState || l.Manifest.Identity == "" {
 		return
 	}
@@ -208,7 +208,7 @@ func (m *runState) replay() model.Memory {
 }
 
 // saveInputs saves which input files the commands of the manifest have read.
-func (m *runState) saveInputs(l *project.Loaded) error {
+func (m *runState) saveInputs(l *scope.Project) error {
 	if m.locked == nil || !l.InputFiles.HasChanged() {
 		return nil
 	}

@@ -22,7 +22,6 @@ func (r *run) newSupervisor() *supervisor.Supervisor {
 		r.scope.Undo = cmp.Or(r.Undo, r.l.Whole.Undo, model.UndoNever)
 	}
 	logins := lockout.New(r.scope, r.describeLogins(), r.Login)
-	r.l.TestsAccess = r.scope.TestsAccess.Load
 	r.l.HandOver = logins.HandOver
 	return supervisor.New(r.scope, logins)
 }
@@ -42,25 +41,25 @@ func (r *run) readFactsOfChecks(ctx context.Context) (withFacts *model.Manifest)
 	if r.Mode == mode.Plan || !r.Selection.SelectsAll() || !slices.ContainsFunc(r.l.Whole.ListChecksAndAlerts(), waits) {
 		return nil
 	}
-	done, next := map[string]model.Result{}, *r.l
+	done, next, facts := map[string]model.Result{}, r.l.Loaded, r.l.Facts
 	for _, o := range r.results[:len(r.l.Manifest.Resources)] {
 		done[o.ID] = o
 	}
 	for ctx.Err() == nil {
 		var ids []string
-		for _, fact := range next.Facts.Unread {
+		for _, fact := range facts.Unread {
 			ids = append(ids, fact.ID)
 		}
-		hasRead := next.Facts.Read(ctx, ids, done)
+		hasRead := facts.Read(ctx, ids, done)
 		if !hasRead {
 			break
 		}
-		next.Decode(ctx)
-		if next.Refused != nil {
+		next = next.Reload(ctx, facts)
+		if next.Failure != nil {
 			break
 		}
-		withFacts = next.Whole
-		r.l.Secrets, r.l.Redactor = next.Secrets, next.Redactor
+		withFacts, facts = next.Whole, next.FactsAtLoad
+		r.l.Loaded = r.l.WithSecrets(next.Secrets)
 	}
 	return withFacts
 }

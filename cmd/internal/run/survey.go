@@ -4,8 +4,8 @@ import (
 	"context"
 	"slices"
 
-	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/project/typetable"
+	"github.com/settle-cm/settle/cmd/internal/run/scope"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/resources"
@@ -13,7 +13,7 @@ import (
 
 // Survey lists the objects on this machine that an admin created and that the manifest does not declare. l must have been
 // passed to Prepare.
-func (j *Request) Survey(ctx context.Context, l *project.Loaded, ask model.SurveyAsk) (model.Capture, error) {
+func (j *Request) Survey(ctx context.Context, l *scope.Project, ask model.SurveyAsk) (model.Capture, error) {
 	// Prefer the type instances that decoded the manifest, because they track its objects. Add the unused types so that
 	// they list objects too.
 	unused, problems := manifests.ReadTypes(typetable.ShareBudget(l.Source, j.World()))

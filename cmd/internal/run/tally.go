@@ -8,7 +8,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/settle-cm/settle/cmd/internal/project"
+	"github.com/settle-cm/settle/cmd/internal/run/scope"
 	"github.com/settle-cm/settle/cmd/internal/runinfo"
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/model"
@@ -80,13 +80,13 @@ func (t *Tally) Pause() {
 }
 
 // count adds a run to the counters of the manifest's helpers.
-func (j *Request) count(l *project.Loaded, results []model.Result) error {
+func (j *Request) count(l *scope.Project, results []model.Result) error {
 	j.tallies = entry.Put(j.tallies, l, readTallyOf(l))
 	return j.tallies[l].Add(l.Manifest, results)
 }
 
 // FinishTally returns the counters for a report, also for a run that was refused.
-func (j *Request) FinishTally(l *project.Loaded) *Tally {
+func (j *Request) FinishTally(l *scope.Project) *Tally {
 	if counted := j.tallies[l]; counted != nil {
 		return counted
 	}
@@ -98,7 +98,7 @@ func (j *Request) FinishTally(l *project.Loaded) *Tally {
 }
 
 // readTallyOf reads the counters of earlier runs, which are kept beside the journal.
-func readTallyOf(l *project.Loaded) *Tally {
+func readTallyOf(l *scope.Project) *Tally {
 	var store journal.Store
 	if l.Manifest != nil && l.Report.State.Dir != "" {
 		store = journal.Store{Dir: l.Report.State.Dir, Identity: cmp.Or(l.Store.Identity, l.Manifest.Identity)}
@@ -107,7 +107,7 @@ func readTallyOf(l *project.Loaded) *Tally {
 }
 
 // ListHelperCounts returns the counters for the metrics. A manifest that was given twice is listed once.
-func (j *Request) ListHelperCounts(all []*project.Loaded) (list []runinfo.HelperCounts) {
+func (j *Request) ListHelperCounts(all []*scope.Project) (list []runinfo.HelperCounts) {
 	seen := map[string]bool{}
 	for _, l := range all {
 		t := j.FinishTally(l)

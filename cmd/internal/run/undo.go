@@ -17,7 +17,6 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/run/verdict"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/engine"
-	"github.com/settle-cm/settle/model/secret"
 	"github.com/settle-cm/settle/resources"
 )
 
@@ -28,7 +27,7 @@ type UndoRequest struct {
 }
 
 // RunUndo rolls back one run, or plans that rollback. Only the manifest's name has to be loaded.
-func (j *Request) RunUndo(ctx context.Context, l *project.Loaded, show Progress, q UndoRequest) exit.Ending {
+func (j *Request) RunUndo(ctx context.Context, l *scope.Project, show Progress, q UndoRequest) exit.Ending {
 	r := j.newRun(l, show)
 	var record *undo.Record
 	if l.Refused == nil {
@@ -44,9 +43,8 @@ func (j *Request) RunUndo(ctx context.Context, l *project.Loaded, show Progress,
 		return r.end
 	}
 	l.Report.Warnings = append(l.Report.Warnings, resources.LoadOwedUnits(r.World(), r.Mode == mode.Plan)...)
-	l.Secrets = record.Secrets
+	l.Loaded = l.WithSecrets(record.Secrets)
 	j.Masks.Add(redact.ListFieldSecrets(l.Secrets)...)
-	l.Redactor, _ = secret.New(l.Secrets)
 	noteLockOut := r.watchAccess(ctx)
 	undone, err := undo.Run(ctx, record, q.Order, undo.Options{
 		RunID: l.Report.Run, State: l.Store,
@@ -104,7 +102,7 @@ func (r *run) watchAccess(ctx context.Context) (warn func()) {
 		return func() {}
 	}
 	onlyTypes := &project.Loaded{Whole: &model.Manifest{}, Types: resources.Types(r.World())} // settle undo does not load the manifest
-	judge := verdict.New(&scope.Run{Project: onlyTypes, Progress: r.show}, verdict.Options{})
+	judge := verdict.New(&scope.Run{Project: &scope.Project{Loaded: onlyTypes}, Progress: r.show}, verdict.Options{})
 	judge.Begin(ctx)
 	return func() {
 		for _, a := range judge.RunChecks(ctx) {
@@ -143,7 +141,7 @@ func (r *run) openRecord(ctx context.Context, q *UndoRequest) (*undo.Record, *ex
 	return record, refused
 }
 
-func findRecord(records undo.Store, l *project.Loaded, q *UndoRequest) (*undo.Record, *exit.Refusal) {
+func findRecord(records undo.Store, l *scope.Project, q *UndoRequest) (*undo.Record, *exit.Refusal) {
 	record, err := records.FindNext(q.Force)
 	isMeant := record != nil && (q.Run == "" || record.Run() == q.Run)
 	switch {

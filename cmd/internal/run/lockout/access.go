@@ -35,16 +35,16 @@ func (p *Policy) readAccess() {
 	p.outsiders.Outsiders = tested.Outsiders{Former: p.machine.Access, List: list, IsPartial: p.access.tests.IsPartial, Before: p.machine.Access.Exposure}
 	// The access test replaces the lockout heuristics only if an admin passed it in the previous run, and passes again in
 	// beginAccess.
-	p.run.TestsAccess.Store(list != nil && p.machine.Access.GetsIn && p.run.Undo == model.UndoAuto)
+	p.run.Project.TestsAccess.Store(list != nil && p.machine.Access.GetsIn && p.run.Undo == model.UndoAuto)
 }
 
-// ConfirmAccess reports whether the access test protects this run against a lockout. Unlike scope.Run.TestsAccess, it does
+// ConfirmAccess reports whether the access test protects this run against a lockout. Unlike scope.Project.TestsAccess, it does
 // not trust an earlier run's result: an apply runs its initial test now if necessary.
 func (p *Policy) ConfirmAccess(ctx context.Context) bool {
-	if p.run.TestsAccess.Load() {
+	if p.run.Project.TestsAccess.Load() {
 		p.beginAccess(ctx)
 	}
-	return p.run.TestsAccess.Load()
+	return p.run.Project.TestsAccess.Load()
 }
 
 func (p *Policy) hasAccess() bool { return p.access.tests.List != nil && !p.run.IsPlan }
@@ -73,7 +73,7 @@ func (p *Policy) beginAccess(ctx context.Context) {
 			p.SaveBaseline("")
 		}
 		if !tests.Before.Has(model.AccessRoot) {
-			p.run.TestsAccess.Store(false)
+			p.run.Project.TestsAccess.Store(false)
 		}
 	})
 }

@@ -95,7 +95,7 @@ func (s *server) describeMachine() *lockout.Machine {
 }
 
 // load returns a manifest with two services, of which the run selects none.
-func (s *server) load() *project.Loaded {
+func (s *server) load() *scope.Project {
 	sshd := model.Type{
 		ReadAdmins:  func(context.Context) []model.Admin { return slices.Clone(s.users) },
 		ReadLockOut: func(context.Context, []string) model.LockOut { return s.firewall },
@@ -104,9 +104,9 @@ func (s *server) load() *project.Loaded {
 		},
 	}
 	nginx := model.Resource{Ref: model.Ref{Type: "service", Name: "nginx"}}
-	return &project.Loaded{
-		Whole: &model.Manifest{Access: s.list, Resources: []model.Resource{service, nginx}}, Manifest: &model.Manifest{},
-		Types: []model.Type{sshd}, Store: s.state,
+	return &scope.Project{
+		Loaded:   &project.Loaded{Whole: &model.Manifest{Access: s.list, Resources: []model.Resource{service, nginx}}, Types: []model.Type{sshd}},
+		Manifest: &model.Manifest{}, Store: s.state,
 		Report: model.Report{Run: time.Now().UTC().Format("20060102T150405Z") + "-" + strconv.Itoa(s.runs)},
 	}
 }

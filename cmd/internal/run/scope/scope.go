@@ -1,5 +1,5 @@
 // Package scope contains the data shared by the parts of one run. Package run creates one [Run] and passes it to packages
-// supervisor, lockout, verdict and walk.
+// supervisor, lockout, verdict and walk. Its [Project] owns the report, the state store and the latest load of the manifest.
 //
 // If a part needs more data about the run, add a field or method here. A part's own options should contain only what a test
 // must replace, such as sshd, and its callbacks to the supervisor.
@@ -14,20 +14,17 @@ import (
 	"errors"
 	"slices"
 	"sync"
-	"sync/atomic"
 	"time"
 
-	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/run/undo"
 	"github.com/settle-cm/settle/model"
-	"github.com/settle-cm/settle/model/secret"
 	"github.com/settle-cm/settle/providers/journal"
 	"github.com/settle-cm/settle/resources"
 )
 
 // Run is the shared data of one plan or apply.
 type Run struct {
-	Project  *project.Loaded // its manifest and types are reloaded between passes
+	Project  *Project // its manifest and types are reloaded between passes
 	World    resources.World
 	Progress Progress
 
@@ -54,8 +51,7 @@ type Run struct {
 	refreshed      sync.Map       // set of resource ids; see NoteRefreshed
 
 	// Set by package lockout.
-	HasLogin    bool        // a fresh ssh login, possibly as another user, can detect a lockout
-	TestsAccess atomic.Bool // logins are tested using the `access` key instead of heuristics
+	HasLogin bool // a fresh ssh login, possibly as another user, can detect a lockout
 
 	known  map[string]bool // cache for IsKnown
 	exists map[string]bool // by the id of a role instance: it was on the machine before this run; see MarkKnown
@@ -70,35 +66,21 @@ func (r *Run) FindWhole() *model.Manifest { return cmp.Or(r.Walked.WithFacts, r.
 // LoadAgain reloads the manifest with the facts read so far, and keeps the old manifest if the new one is invalid.
 // Reloading discards the planned state that resource types have cached.
 func (r *Run) LoadAgain(ctx context.Context) error {
-	next := *r.Project
-	next.Decode(ctx)
-	if next.Refused != nil {
-		cause := next.Refused.Error()
-		if problems := next.Report.Problems; len(problems) > 0 {
+	p := r.Project
+	next := p.Loaded.Reload(ctx, p.Facts)
+	if next.Failure != nil {
+		cause := next.Failure.Error()
+		if problems := next.Problems; len(problems) > 0 {
 			cause = problems[0].Pos.String() + ": " + problems[0].Advice.String()
 		}
 		return errors.New("the manifest is not valid with the facts: " + cause)
 	}
-	known := r.Report().Warnings
-	added := slices.DeleteFunc(next.Report.Warnings, func(w model.Problem) bool { return slices.Contains(known, w) })
-	next.Report.Warnings = slices.Concat(known, added)
-	next.Manifest = next.Facts.Reselect(r.Project.Whole, r.Project.Manifest, next.Whole, r.Selection, r.Planned)
-	*r.Project = next
+	whole, selected, known := p.Whole, p.Manifest, p.Report.Warnings
+	p.use(next)
+	added := slices.DeleteFunc(p.Report.Warnings, func(w model.Problem) bool { return slices.Contains(known, w) })
+	p.Report.Warnings = slices.Concat(known, added)
+	p.Manifest = p.Facts.Reselect(whole, selected, next.Whole, r.Selection, r.Planned)
 	return nil
-}
-
-// NewTable returns fresh resource types and rollback handlers, with nothing cached about the machine.
-func (r *Run) NewTable(redactor *secret.Redactor) resources.Table {
-	w := r.World
-	w.Run = r.Report().Run
-	w.Redact = redactor.Stream
-	w.TestsAccess = r.Project.TestsAccess
-	return resources.NewTable(w)
-}
-
-// NewReversers returns fresh rollback handlers that redact the manifest's secrets.
-func (r *Run) NewReversers() map[string]model.Reverser {
-	return r.NewTable(r.Project.Redactor).Reversers
 }
 
 // ErrBeforeHookFailed means that the run may not change the machine, because the rollout's `before` hook failed.

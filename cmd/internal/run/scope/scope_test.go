@@ -9,7 +9,6 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/run/scope"
 	"github.com/settle-cm/settle/model"
-	"github.com/settle-cm/settle/model/secret"
 )
 
 func TestWhenTheGateBarsAChange(t *testing.T) {
@@ -33,8 +32,7 @@ func TestWhenTheGateBarsAChange(t *testing.T) {
 }
 
 func TestANoteHidesTheSecretsThatAreKnownByNow(t *testing.T) {
-	run := &scope.Run{Project: &project.Loaded{}}
-	run.Project.Redactor, _ = secret.New([]string{"hunter2"})
+	run := &scope.Run{Project: &scope.Project{Loaded: new(project.Loaded).WithSecrets([]string{"hunter2"})}}
 	run.Note("a hunter2", "b hunter2")
 	run.Alert("c hunter2", "")
 	want := model.Problems{

@@ -15,6 +15,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/run"
 	"github.com/settle-cm/settle/cmd/internal/run/lockout"
+	"github.com/settle-cm/settle/cmd/internal/run/scope"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/engine"
@@ -76,8 +77,8 @@ func (s site) apply(words string) string {
 	}
 	opts := request.LoadOptions(project.Values{})
 	opts.SupplyHosts = func(manifests.Source, *manifests.Inputs) *exit.Refusal { return nil }
-	l := project.Load(s.t.Context(), path, opts)
-	request.Prepare(s.t.Context(), []*project.Loaded{l})
+	l := scope.Load(s.t.Context(), path, opts)
+	request.Prepare(s.t.Context(), []*scope.Project{l})
 	if end := request.Run(s.t.Context(), l, silence{}); end.Refused != nil || end.Unwritten != nil {
 		s.t.Fatal(end.Refused, end.Unwritten, l.Report.Problems)
 	}

@@ -16,8 +16,8 @@ import (
 func TestDigestsAreAsReleased(t *testing.T) {
 	noHosts := func(manifests.Source, *manifests.Inputs) *exit.Refusal { return nil }
 	l := project.Load(t.Context(), "testdata/digests/settle.yaml", project.LoadOptions{Mode: mode.Validate, SupplyHosts: noHosts})
-	if l.Refused != nil {
-		t.Fatal(l.Refused, l.Report.Problems)
+	if l.Failure != nil {
+		t.Fatal(l.Failure, l.Problems)
 	}
 	got, err := json.MarshalIndent(NewDigester([]byte("a fixed key")).digest(l.Whole, l.Whole.ListIDs(), true), "", "  ")
 	if err != nil {

@@ -71,7 +71,7 @@ func runPairs(ctx context.Context, t *testing.T, dir, manifest, last string) (re
 			t.Fatal(err)
 		}
 	}
-	l := project.Load(t.Context(), filepath.Join(dir, "settle.yaml"), project.LoadOptions{
+	l := scope.Load(t.Context(), filepath.Join(dir, "settle.yaml"), project.LoadOptions{
 		Mode: mode.Plan, World: resources.World{Environ: os.Environ()},
 		SupplyHosts: func(manifests.Source, *manifests.Inputs) *exit.Refusal { return nil },
 	})

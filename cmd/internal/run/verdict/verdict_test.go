@@ -95,7 +95,7 @@ func (s scene) begin() *trial {
 		}}}
 	}
 	run := &scope.Run{
-		Project: &project.Loaded{Whole: m, Types: types}, Progress: tr, Undo: model.UndoAuto, Recorder: &undo.Recorder{},
+		Project: &scope.Project{Loaded: &project.Loaded{Whole: m, Types: types}}, Progress: tr, Undo: model.UndoAuto, Recorder: &undo.Recorder{},
 		IsPlan: s.isPlan, SkipGuards: s.isSkipped, HasLogin: s.hasLogin,
 	}
 	if s.isManual {

@@ -292,7 +292,7 @@ func (s situation) describe(m *machine, creations []*model.Creation) prune.Optio
 }
 
 func (s situation) makeWalk(in schedule.Input, m *machine, journal *tape) *walk.Walk {
-	run := &scope.Run{Project: &project.Loaded{InputFiles: &inputs.Memory{}, Report: model.Report{Run: "run"}}, Undo: model.UndoNever, Strict: s.strict, Again: s.again}
+	run := &scope.Run{Project: &scope.Project{Loaded: &project.Loaded{}, InputFiles: &inputs.Memory{}, Report: model.Report{Run: "run"}}, Undo: model.UndoNever, Strict: s.strict, Again: s.again}
 	opts := walk.Options{Memory: journal.replay(), Replay: journal.replay, BackupDir: m.backupDir, Supervisor: s.supervisor}
 	watch := engine.Watch{Started: func(int) {}, Finished: func(int, *model.Result) {}}
 	walking := engine.Options{Act: engine.Apply, Journal: journal, FailFast: s.failFast, Now: time.Now, Watch: watch}

@@ -62,7 +62,7 @@ type guesser struct {
 
 // isOff reports whether the `access` test replaces the heuristic check for a remaining admin. FindStrictHold ignores isOff,
 // since it matters only after a lockout that the `access` test missed.
-func (g *guesser) isOff() bool { return g.run.TestsAccess.Load() }
+func (g *guesser) isOff() bool { return g.run.Project.TestsAccess.Load() }
 
 // HasAccount reports whether the named user exists on this host.
 func HasAccount(name string) bool {

@@ -92,7 +92,7 @@ func (m *machine) newGuesses() guessed.Guesses {
 		return model.Description{Grants: grants}, nil
 	}
 	run := &scope.Run{
-		Project: &project.Loaded{Whole: &model.Manifest{Edition: m.edition}, Types: types}, Memory: &model.Memory{},
+		Project: &scope.Project{Loaded: &project.Loaded{Whole: &model.Manifest{Edition: m.edition}, Types: types}}, Memory: &model.Memory{},
 		HasLogin: m.hasLogin, HasLockOutHold: m.followsLockOut,
 	}
 	if m.isOverSSH {

@@ -1,11 +1,10 @@
-package project
+package scope
 
 import (
 	"crypto/rand"
 	"os"
 	"time"
 
-	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/model"
 )
@@ -30,22 +29,4 @@ func NewID(now time.Time) string {
 		tail[i] = letters[int(tail[i])%len(letters)]
 	}
 	return now.Format("20060102T150405Z") + "-" + string(tail)
-}
-
-// newWarning returns a warning about the manifest as a whole.
-func (l *Loaded) newWarning(message, suggestion string) model.Problem {
-	return model.Problem{Pos: model.Pos{File: l.Report.Manifest}, Advice: model.Advice{Message: message, Suggestion: suggestion}}
-}
-
-// Warn adds a warning about the whole run to the report.
-func (l *Loaded) Warn(message, suggestion string) {
-	l.Report.Warnings = append(l.Report.Warnings, l.newWarning(message, suggestion))
-}
-
-// Refuse records why the manifest will not be run.
-func (l *Loaded) Refuse(r *exit.Refusal) { l.Refused = r }
-
-// Code returns the exit code for this manifest alone.
-func (l *Loaded) Code() int {
-	return exit.Code(exit.Ending{Refused: l.Refused, Report: &l.Report})
 }

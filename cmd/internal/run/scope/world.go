@@ -1,0 +1,70 @@
+package scope
+
+import (
+	"context"
+	"os"
+	"time"
+
+	"github.com/settle-cm/settle/cmd/internal/project"
+	"github.com/settle-cm/settle/cmd/internal/redact"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/secret"
+	"github.com/settle-cm/settle/providers/journal"
+	"github.com/settle-cm/settle/resources"
+)
+
+// WorldOptions are the flags that resource types need. See run.Request for their meanings.
+type WorldOptions struct {
+	StateDir          string
+	NoState, CleanEnv bool
+	Grace             time.Duration
+	Masks             *redact.Set
+	Login             string // see resources.World
+}
+
+// NewWorld returns the settings for resource types that run on this machine. Load and Run.NewTable add what belongs to one
+// manifest.
+func NewWorld(o WorldOptions) resources.World {
+	w := resources.World{Environ: os.Environ(), CleanEnv: o.CleanEnv, Grace: o.Grace, Login: o.Login}
+	if o.Masks != nil {
+		w.RedactCommand = o.Masks.CollectMasks
+	}
+	if !o.NoState {
+		w.StateDir, _ = journal.Dir(o.StateDir, os.Getenv, os.Geteuid()) // opening the state reports the error
+	}
+	return w
+}
+
+// bindRun adds to w what both the manifest's resources and the steps of a rollback need.
+func (p *Project) bindRun(w resources.World, redactor model.Redactor) resources.World {
+	w.Run, w.Redact, w.TestsAccess = p.Report.Run, redactor, p.TestsAccess.Load
+	return w
+}
+
+// bindManifest adds to w what the manifest's resources need. The types are created before the manifest is loaded, so they get
+// functions that read p later. guest may be nil.
+func (p *Project) bindManifest(w resources.World, guest project.Guest) resources.World {
+	w = p.bindRun(w, func() func([]byte, bool) []byte { return p.Redactor.Stream() })
+	w.Inputs = p.InputFiles
+	w.HasAccess = func() bool { return p.Whole != nil && p.Whole.Access != nil }
+	w.HandOver = func(ctx context.Context, isPreview bool) (isMeant, hasWorked bool) {
+		if p.HandOver == nil {
+			return false, false
+		}
+		return p.HandOver(ctx, isPreview)
+	}
+	if guest != nil {
+		w.Site, w.AskController = guest, guest.AskController
+	}
+	return w
+}
+
+// NewTable returns fresh resource types and rollback handlers, with nothing cached about the machine.
+func (r *Run) NewTable(redactor *secret.Redactor) resources.Table {
+	return resources.NewTable(r.Project.bindRun(r.World, redactor.Stream))
+}
+
+// NewReversers returns fresh rollback handlers that redact the manifest's secrets.
+func (r *Run) NewReversers() map[string]model.Reverser {
+	return r.NewTable(r.Project.Redactor).Reversers
+}
