@@ -37,6 +37,8 @@ type Check struct {
 	Digests CheckDigests
 
 	Instance string // id of the instance whose type declares the check; "" if the manifest declares it
+	// IsParallel is set if that type has `parallel_checks: true`. No digest covers it, so setting the key edits no check.
+	IsParallel bool
 }
 
 // ListUndone returns the ids of the resources to roll back if the health check regresses. nil means all.

@@ -46,6 +46,8 @@ type Question struct {
 	Unit string       `json:"unit,omitempty"` // for AskService: the unit's name
 	// IsFormer is set if Form is the check's previous version, because the edited version failed.
 	IsFormer bool `json:"former,omitempty"`
+	// IsSerial is set if the check must run alone, because its type lacks `parallel_checks: true`.
+	IsSerial bool `json:"serial,omitempty"`
 	// Program is the stored copy of the script type that runs an AskHealth check.
 	Program string `json:"-"`
 

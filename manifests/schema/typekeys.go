@@ -24,6 +24,7 @@ var TypeKeys = []model.Property{
 	{Name: "outputs", Kind: model.AnyMap},
 	{Name: "check", Kind: model.AnyList},
 	{Name: "checks", Kind: model.AnyValue},
+	{Name: "parallel_checks", Kind: model.Bool},
 	{Name: "alerts", Kind: model.AnyValue},
 	{Name: "defaults", Kind: model.Settings},
 	{Name: "resources", Kind: model.Entries},

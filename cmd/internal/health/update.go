@@ -107,6 +107,7 @@ func (u *update) addChecks() {
 	upstream := u.listCheckedDependencies()
 	for _, c := range u.Manifest.Checks {
 		q := newQuestion(model.Alert{Check: c}, upstream)
+		q.IsSerial = c.Instance != "" && !c.IsParallel
 		former, isKnown := u.former[c.ID]
 		if u.answers[c.ID] == model.CheckPassed || u.IsWhole && !isKnown {
 			u.add(q)
@@ -114,6 +115,7 @@ func (u *update) addChecks() {
 		}
 		if isKnown && u.answers[c.ID] == model.CheckFailed {
 			former.IsFormer = !bytes.Equal(former.Form, q.Form)
+			former.IsSerial = former.IsSerial || q.IsSerial // the previous version may still need to run alone
 			u.former[c.ID] = former
 		}
 		u.keep(c.ID)

@@ -36,6 +36,8 @@ type Folder struct {
 	Checks     []Check
 	Outputs    []Output
 
+	HasParallelChecks bool // the health checks of an instance may run at the same time as other checks
+
 	After, Before, Owns []*yaml.Node // unevaluated strings
 	RunAs               *yaml.Node   // nil if unset
 	Needs               []Need
@@ -95,6 +97,7 @@ func (c *Catalog) read(folder *Folder, show string, data []byte) bool {
 	for key, under := range parse.Pairs(f.Root) {
 		r.readKey(key, under)
 	}
+	folder.HasParallelChecks = r.values["parallel_checks"].Bool
 	r.readTasks()
 	r.declare()
 	r.readIdentity()

@@ -21,6 +21,7 @@ func (l *lowering) readChecks(in *instance, section decode.Section) {
 	for i := range checks {
 		c := &checks[i]
 		c.Instance = in.id
+		c.IsParallel = in.folder.HasParallelChecks
 		if !c.IsAlert() {
 			c.Digests = l.digestCheck(in, c.Text)
 		}

@@ -34,7 +34,8 @@ type failure struct {
 	since time.Time
 }
 
-// runAll runs the stored health checks concurrently, and returns the failures sorted by id.
+// runAll runs the stored health checks concurrently, and then each check with IsSerial alone. It returns the failures
+// sorted by id.
 func runAll(ctx context.Context, w resources.World, all []model.Question, access *accessTest) (failures []failure) {
 	w.Grace = grace
 	asker := resources.NewTable(w).Asker
@@ -42,6 +43,7 @@ func runAll(ctx context.Context, w resources.World, all []model.Question, access
 		mu       sync.Mutex
 		beside   sync.WaitGroup
 		services []model.Question
+		serial   []model.Question
 	)
 	note := func(q model.Question, err error) {
 		mu.Lock()
@@ -50,17 +52,22 @@ func runAll(ctx context.Context, w resources.World, all []model.Question, access
 			failures = append(failures, failure{Question: q, text: strings.TrimPrefix(err.Error(), "exit 1: ")})
 		}
 	}
+	run := func(q model.Question) {
+		note(q, runWithTimeout(ctx, func(ctx context.Context) error { return ask(ctx, asker, q) }))
+	}
 	slots := make(chan struct{}, maxAtOnce)
 	for _, q := range all {
 		switch {
 		case q.Form == nil:
 		case q.Kind == model.AskService:
 			services = append(services, q)
+		case q.IsSerial:
+			serial = append(serial, q)
 		default:
 			beside.Go(func() {
 				slots <- struct{}{}
 				defer func() { <-slots }()
-				note(q, runWithTimeout(ctx, func(ctx context.Context) error { return ask(ctx, asker, q) }))
+				run(q)
 			})
 		}
 	}
@@ -73,6 +80,9 @@ func runAll(ctx context.Context, w resources.World, all []model.Question, access
 		note(model.Question{ID: id, Kind: model.AskService}, err)
 	}
 	beside.Wait()
+	for _, q := range serial {
+		run(q)
+	}
 	slices.SortFunc(failures, func(a, b failure) int { return strings.Compare(a.ID, b.ID) })
 	return failures
 }

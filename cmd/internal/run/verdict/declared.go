@@ -14,8 +14,9 @@ const maxInstances = 4
 // runDeclaredChecks runs the manifest's health checks, and returns their results in the manifest's order. A check gets its
 // `tries` only if getsTries returns true.
 //
-// The manifest's own checks come first, and run alone. The checks of instances then run concurrently, where only a pass
-// counts. The remaining checks run alone and in order, so a check that fails because of another check causes no rollback.
+// The manifest's own checks come first, and run alone. The checks of types with `parallel_checks` then run concurrently,
+// where only a pass counts. The remaining checks run alone and in order, so a check that fails because of another check
+// causes no rollback.
 func (j *Judge) runDeclaredChecks(ctx context.Context, getsTries func(id string) bool) (answers []Answer) {
 	for _, c := range j.run.FindWhole().Checks {
 		answers = append(answers, Answer{Check: c})
@@ -38,13 +39,14 @@ func (j *Judge) runDeclaredChecks(ctx context.Context, getsTries func(id string)
 	return answers
 }
 
-// runConcurrently runs the checks of different instances at the same time. It runs nothing if there is only one instance.
+// runConcurrently runs the checks of different instances at the same time, if their types allow it. Other checks may share
+// a scratch file, and so pass wrongly. It runs nothing if there is only one such instance.
 func (j *Judge) runConcurrently(ctx context.Context, answers []Answer) {
 	var instances []string
 	queues := map[string][]*Answer{}
 	for i := range answers {
 		a := &answers[i]
-		if j.skips(a.Check) {
+		if !a.IsParallel || j.skips(a.Check) {
 			continue
 		}
 		if queues[a.Instance] == nil {

@@ -62,7 +62,12 @@ func (c *checkCounter) Await(id string) func() {
 // and the most checks that ran at once.
 func runPairs(ctx context.Context, t *testing.T, dir, manifest, last string) (results string, most int) {
 	t.Helper()
-	for name, text := range map[string]string{"settle.yaml": "edition: 3\n" + manifest, "types/pair/type.yaml": pairType} {
+	for name, text := range map[string]string{
+		"settle.yaml":            "edition: 3\n" + manifest,
+		"types/pair/type.yaml":   "parallel_checks: true" + pairType,
+		"types/serial/type.yaml": pairType,
+		"types/outer/type.yaml":  "{parallel_checks: true, resources: [serial: [inner: {one: 'false'}]]}",
+	} {
 		path := filepath.Join(dir, name)
 		if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 			t.Fatal(err)
@@ -148,6 +153,16 @@ func TestChecksOfInstancesRunConcurrently(t *testing.T) {
 				t.Errorf("got  %s; %d at once\nwant %s; %d at once", got, most, c.want, c.most)
 			}
 		})
+	}
+}
+
+func TestChecksRunAloneUnlessTheirOwnTypeIsParallel(t *testing.T) {
+	// A failing check would start twice if it ran beside other checks.
+	const manifest = `resources: [serial: [s: {one: "false", two: "test -e a"}], outer: [o: {}],
+  pair: [a: {one: "cat fifo; touch a"}, b: {one: "echo >fifo"}]]`
+	got, most := runPairs(t.Context(), t, newFIFODir(t), manifest, "")
+	if strings.Count(got, "failed 1") != 2 || strings.Count(got, "passed 1") != 6 || most != 2 {
+		t.Errorf("got %s; %d at once", got, most)
 	}
 }
 

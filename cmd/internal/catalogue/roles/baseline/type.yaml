@@ -79,6 +79,7 @@ check:
     message: an admin is an account other than root, with a name in lower case such as ana
   - {that: var.ssh_port >= 1 && var.ssh_port <= 65535, message: a port is 1 to 65535}
   - {that: len(var.ssh_from) > 0, message: "nobody could reach sshd; name an address, or any"}
+parallel_checks: true
 # The resources below install the scripts of these checks and alerts.
 checks:
   keys_only:

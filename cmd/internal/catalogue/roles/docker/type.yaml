@@ -53,6 +53,7 @@ check:
   - {that: 'host.family not in ["rhel", "suse"]', message: the role docker supports only Debian}
   - {that: 'all(var.public_ports, int(regexFind(string(#), "^[0-9]+") ?? 1) <= 65535)', message: a port is 1 to 65535}
 before: [compose]
+parallel_checks: true
 checks:
   engine: {command: docker version, timeout: 30s}
   ports:

@@ -56,6 +56,7 @@ check:
       for mail, write mailtos://USER:PASSWORD@DOMAIN; for a second receiver, declare a second monitor
   - that: var.heartbeat == nil || trim(var.heartbeat) matches "^https?://[^[:space:]]+$"
     message: heartbeat is a URL that begins with https:// or http://
+parallel_checks: true
 checks:
   program:
     # The monitor's script is slow to start, so it runs only to explain a failure. It chooses the program in the same way.

@@ -85,6 +85,7 @@ outputs:
     value: /run/php/php${host.php}-pool-${var.name}.sock
     require: service#fpm
     description: the socket of the pool, for the property php of a site
+parallel_checks: true
 checks:
   listens:
     command: [/usr/local/lib/settle-check-php, listens, "/run/php/php${host.php}-pool-${var.name}.sock"]

@@ -81,6 +81,7 @@ outputs:
     value: '${var.server == nil || var.server == inventory.name ? "127.0.0.1" : var.address}'
     require: postgres_database#${var.name}
     description: the address of the server, for a program that takes no URL
+parallel_checks: true
 checks:
   login:
     when: &here var.server == nil || var.server == inventory.name

@@ -68,6 +68,7 @@ check:
     message: git would show and store a token in url, so move what stands before @ to username and password
   - that: not (var.url matches "^(?i)(http|git|ftp)://")
     message: anyone on the network could change what the host applies as root, so use https or ssh
+parallel_checks: true
 checks:
   program: ["${var.program}", version]
   # pull.sh leaves the checksum of the settings that it has refused in a pull.

@@ -125,6 +125,7 @@ check:
     message: the site would redirect to itself; give the other domain a site of its own
   - that: (var.certificate == nil) == (var.key == nil)
     message: give certificate and key together
+parallel_checks: true
 checks:
   answers:
     url: '${var.https ? "https" : "http"}://${var.name}${var.health ?? "/"}'

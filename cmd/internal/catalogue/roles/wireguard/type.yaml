@@ -68,6 +68,7 @@ facts:
 outputs:
   address: {value: "${var.addresses[inventory.name]:-}", require: service#tunnels, description: the address of this host}
   addresses: {value: "${var.addresses}", require: service#tunnels, description: the address of each host}
+parallel_checks: true
 checks:
   # They ask no other host, whose outage says nothing about this run.
   interface: [wg, show, "${var.name}", listen-port]
