@@ -349,6 +349,9 @@ func (m Manager) systemctl(ctx context.Context, timeout time.Duration, extra []s
 	return exit.Output, nil
 }
 
+// logLines is how many lines of the journal Log returns.
+const logLines = 20
+
 // Log returns the last lines that the processes of a unit wrote since a moment. Where the
 // journal has no such line, it returns the output of systemctl status. Lines are not
 // selected by the id of the activation: a busy journald reads that id after the process has
@@ -356,9 +359,11 @@ func (m Manager) systemctl(ctx context.Context, timeout time.Duration, extra []s
 func (m Manager) Log(ctx context.Context, timeout time.Duration, unit string, since time.Time) string {
 	_, _ = m.output(ctx, timeout, "journalctl", "--sync") // without it, the last lines may be missing
 	moment := fmt.Sprintf("--since=@%d.%06d", since.Unix(), since.Nanosecond()/1000)
-	text, err := m.output(ctx, timeout, "journalctl", "-q", "-o", "cat", "-n", "20", moment, "_SYSTEMD_UNIT="+unit)
+	// Do not pass -n: together with --since, systemd 252 returns the first lines instead of the last.
+	text, err := m.output(ctx, timeout, "journalctl", "-q", "-o", "cat", moment, "_SYSTEMD_UNIT="+unit)
 	if err == nil && strings.TrimSpace(text) != "" {
-		return text
+		lines := slices.Collect(strings.Lines(text))
+		return strings.Join(lines[max(0, len(lines)-logLines):], "")
 	}
 	text, _ = m.output(ctx, timeout, "systemctl", "status", "--no-pager", "--full", "--", unit)
 	return text

@@ -106,6 +106,9 @@ func (h *host) testRefusals() {
 func (h *host) testFailures() { // s13
 	h.fails("dying: no config", "crash: {steady: 2m}")
 	h.fails("start: failed (exit-code, status 3)", "crash: {steady: 2m}") // also after it has failed before
+	if out := h.fails("no module", "verbose: {steady: 2m}"); strings.Contains(out, "frame 1.") {
+		h.t.Errorf("the output is not the end of the log:\n%s", out)
+	}
 	h.fails("start: a condition of the unit is not met: ConditionPathExists=/nowhere", "unmet: {}")
 	out := h.fails("start: broken.service, which it needs, failed", "needs: {}")
 	if !strings.Contains(out, "output   no disk\n") {

@@ -41,6 +41,10 @@ unit crash.service <<'U'
 [Service]
 ExecStart=/bin/sh -c 'echo dying: no config; sleep 0.2; exit 3'
 U
+unit verbose.service <<'U'
+[Service]
+ExecStart=/bin/sh -c 'seq -f "frame %%g." 3000; echo no module; sleep 0.2; exit 3'
+U
 unit broken.service <<'U'
 [Service]
 Type=oneshot
