@@ -7,7 +7,7 @@ wanted=(
   busybox-static cron curl dnf createrepo-c docker.io docker-registry firewalld git haproxy iproute2 iptables
   libnss-extrausers libpam-systemd locales mariadb-server nftables nginx nginx-light openrc openssh-server openssl php-fpm
   policycoreutils-python-utils postgresql postgresql-client python3-pip python3-venv rpm sudo tzdata ufw
-  fail2ban python3-systemd restic sqlite3 unattended-upgrades
+  fail2ban needrestart python3-systemd restic sqlite3 unattended-upgrades
   certbot pebble
   apprise python3-aiosmtpd
   apparmor wireguard-go wireguard-tools

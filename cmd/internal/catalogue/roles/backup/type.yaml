@@ -197,6 +197,13 @@ resources:
       - openssh-client: {keep: true}
   - package: [python3: {keep: true}] # without recommends, which the manifest may set for it
   - file:
+      - needrestart:
+          path: /etc/needrestart/conf.d/settle-restore.conf
+          content: |
+            # Managed by settle. A restart after an update would kill a running restore.
+            $nrconf{override_rc}{qr(^settle-restore\.service)} = 0;
+          mode: "0644"
+          parents: true
       - environment: {path: "/etc/default/restic-${var.name}", jinja: environment.j2, mode: "0600"}
       - restic:
           path: /usr/local/sbin/restic-${var.name}

@@ -32,7 +32,8 @@ vars:
     required: true
     description: >-
       each admin's name with a public key or a list of keys.
-      The account has exactly these keys, and sudo without a password
+      The account has exactly these keys, and sudo without a password.
+      If a system group has the name of a new admin, such as operator, declare that group in the manifest
   root_login:
     default: true
     description: >-
@@ -133,6 +134,9 @@ resources:
       - python3-systemd: {} # fail2ban reads the journal with it
       - fail2ban: {}
 
+  # Ubuntu's cloud images have a system group admin. A new account joins a system group of its name only if it is declared.
+  - group:
+      - admin: {when: 'host.distribution == "ubuntu" && "admin" in keys(var.admins)', keep: true}
   # The admins get in before sshd closes any other way.
   - user:
       - ${each.key}:
@@ -172,6 +176,13 @@ resources:
           require: file#alert-fail2ban
       - alert-fail2ban: {path: /usr/local/lib/settle-alert-fail2ban, source: fail2ban.py, mode: "0755"}
       - jail: {path: /etc/fail2ban/jail.d/baseline.local, jinja: jail.j2, mode: "0644", require: package#fail2ban}
+      - needrestart:
+          path: /etc/needrestart/conf.d/settle.conf
+          content: |
+            # Managed by settle. A restart after an update would kill a running apply or undo.
+            $nrconf{override_rc}{qr(^settle(?!-fleet)[.-])} = 0;
+          mode: "0644"
+          parents: true
       - updates:
           path: /etc/apt/apt.conf.d/90baseline
           jinja: updates.j2

@@ -6,6 +6,7 @@ description: |
   "journalctl -u job-NAME" shows its output. A job never runs twice at once, and a start that the machine has
   missed while it was off follows after the boot. A new schedule counts from the apply, and so does not start the job.
   When the command ends, systemd ends what it has left running in the background.
+  needrestart, which Ubuntu runs after automatic updates, does not restart a running job.
 
   A failure fails no apply. "settle check" finds a fault when the last run has failed, or when a run that was due has
   brought no success. While the job is running, that success may come until the following run is due, and at least
@@ -83,6 +84,13 @@ resources:
           before: file#service
       - alert: {path: /usr/local/lib/settle-alert-job, source: due.sh, mode: "0755"}
       - start: {path: /usr/local/lib/settle-job-start, source: start.sh, mode: "0755"}
+      - needrestart:
+          path: /etc/needrestart/conf.d/job-${var.name}.conf
+          content: |
+            # Managed by settle. A restart after an update would kill the running command, and repeat it.
+            $nrconf{override_rc}{qr(^\Qjob-${var.name}.service\E)} = 0;
+          mode: "0644"
+          parents: true
       - service:
           path: /etc/systemd/system/job-${var.name}.service
           jinja: service.j2

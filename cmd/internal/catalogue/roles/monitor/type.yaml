@@ -118,6 +118,13 @@ resources:
               "max_silence": ${toJSON(var.max_silence)},
               "heartbeat": ${toJSON(var.heartbeat != nil)}
             }
+      - needrestart:
+          path: /etc/needrestart/conf.d/settle-monitor.conf
+          content: |
+            # Managed by settle. A restart after an update would kill a round, and could repeat its message.
+            $nrconf{override_rc}{qr(^settle-monitor-)} = 0;
+          mode: "0644"
+          parents: true
       - service:
           path: /etc/systemd/system/settle-monitor-${var.name}.service
           mode: "0644"
