@@ -130,7 +130,7 @@ type Resource struct {
 	Own           bool     // it has own: true, so pruning also removes the objects that it has found in place
 	Backup        bool     // it has backup: true
 	Stays         bool     // it has undo: false
-	OnRequest     bool     // it has on_request: true; see AwaitsRequest
+	OnRequest     bool     // it has on_request: true; Off is set until a selection names it
 	Pins          []string // ids of the resources whose changes an undo leaves once it has run
 	Removal       bool     // it is not declared: it removes an object that has left the manifest
 	Upstream      []Edge   // in the order of the file: require, subscribe, then edges written at the other end

@@ -2,13 +2,13 @@ package model
 
 import "slices"
 
-// AwaitsRequest reports whether r is off only because it has `on_request`. Selection.Select turns a requested command on.
-func (r *Resource) AwaitsRequest() bool {
+// awaitsRequest reports whether r is off only because it has `on_request`. Selection.Select turns a requested command on.
+func (r *Resource) awaitsRequest() bool {
 	return r.OnRequest && r.Off != "" && r.OffBy.Property == "on_request"
 }
 
 // IsDisabled reports whether r is off in every selection, because a condition is false.
-func (r *Resource) IsDisabled() bool { return r.Off != "" && !r.AwaitsRequest() }
+func (r *Resource) IsDisabled() bool { return r.Off != "" && !r.awaitsRequest() }
 
 // names reports whether Only has the id or the alias of r.
 func (s Selection) names(r *Resource) bool {
@@ -36,7 +36,7 @@ func (s Selection) markRequested(m *Manifest) []bool {
 // enableRequests turns on the commands with `on_request`, in a selection that has only the requested ones.
 func (m *Manifest) enableRequests() {
 	for n := range m.Resources {
-		if r := &m.Resources[n]; r.AwaitsRequest() {
+		if r := &m.Resources[n]; r.awaitsRequest() {
 			r.Off, r.OffBy = "", OffCause{}
 		}
 	}

@@ -41,21 +41,6 @@ func isSSHDOfUbuntu() bool {
 	return bytes.Contains(program, []byte(" Ubuntu-"))
 }
 
-var ufwIsOn = model.Pattern(`(?im)^ENABLED=\W*yes`)
-
-// ListFirewalls returns the names of the built-in firewall types whose firewall may be active. ufw must be enabled, because
-// Ubuntu installs it disabled.
-func ListFirewalls() (types []string) {
-	settings, _ := os.ReadFile("/etc/ufw/ufw.conf") // if the file is missing, ufw is off
-	if ufwIsOn().Match(settings) {
-		types = append(types, "ufw")
-	}
-	if _, err := os.Stat("/usr/sbin/firewalld"); err == nil {
-		types = append(types, "firewalld")
-	}
-	return types
-}
-
 // findLostPort returns an error if sshd is socket-activated and nothing listens on one of the ports.
 func findLostPort(ports []uint16) error {
 	for _, port := range ports {

@@ -66,6 +66,7 @@ var libraries = map[string][]string{
 	"github.com/muesli/termenv":            {"cmd/internal/report"},
 	"github.com/mattn/go-runewidth":        {"cmd/internal/report/columns"},
 	"golang.org/x/mod/semver":              {"cmd/internal/cli/origins"},
+	"golang.org/x/sync/errgroup":           {"cmd/internal", "resources/internal/survey"},
 	"golang.org/x/term":                    {"cmd/internal/report", "cmd/internal/encrypted"},
 	"golang.org/x/sys":                     {"cmd/internal/report", "providers"},
 	"golang.org/x/crypto/ssh":              {"cmd/internal/encrypted", "resources/internal/login/probe"},

@@ -53,7 +53,7 @@ func (w *walk) adaptCloser(p *pair, t Task) Task {
 	if c.isOpen || len(t.Ask.Owed)+len(t.Ask.RefreshedBy) == 0 {
 		t.Ask.Refresh = model.No // reports show a cleanup as a command that runs
 	}
-	if p.opener >= 0 && isDue(w.results[p.opener].Status) { // in a plan, the opener may change what the guards read
+	if p.opener >= 0 && w.results[p.opener].Status.IsDue() { // in a plan, the opener may change what the guards read
 		t.MayBy = p.Opener
 	}
 	switch {

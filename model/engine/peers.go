@@ -81,7 +81,7 @@ func holdPeers(list func() []*model.Resource, own model.SavedDecision, planned m
 	return func() []*model.Resource {
 		return slices.DeleteFunc(list(), func(r *model.Resource) bool {
 			d := planned[r.ID()]
-			return !isDue(d.Status) || (len(d.Steps) > 0) != (len(own.Steps) > 0)
+			return !d.Status.IsDue() || (len(d.Steps) > 0) != (len(own.Steps) > 0)
 		})
 	}
 }

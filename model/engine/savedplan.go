@@ -53,7 +53,7 @@ func Hold(planned map[string]model.SavedDecision, sum model.KeyedSum) Act {
 			difference = "the plan said " + words[was.Status] + ", now it is unchanged: " + o.Reason
 		case was.Status == model.Stable && o.Change.Optional:
 			return model.Result{ID: o.ID, Status: model.Stable, Reason: "left to the next run: " + o.Reason}, nil
-		case !isDue(was.Status):
+		case !was.Status.IsDue():
 			difference = "the plan said " + words[was.Status] + ", now it would run: " + o.Reason
 		default:
 			if difference = compareChange(was, &o, sum, approve); difference == "" {
@@ -62,10 +62,6 @@ func Hold(planned map[string]model.SavedDecision, sum model.KeyedSum) Act {
 		}
 		return refuse(&t, o, planned, difference), nil
 	}
-}
-
-func isDue(s model.Status) bool {
-	return s == model.WouldRun || s == model.WouldRefresh || s == model.MayRun
 }
 
 // allowsNoChange reports whether a plan holds for a resource that turns out to be stable. An onlyif
@@ -77,7 +73,7 @@ func allowsNoChange(was model.Status, t *Task, o *model.Result) bool {
 	case was == model.WouldRefresh && t.Ask.Refresh == model.No && t.Ignored != "":
 		return true
 	}
-	return isDue(was) && t.follows && o.Keep == "" && !slices.Contains(o.Causes, model.Cause{Kind: model.CauseGuard, Property: "onlyif"})
+	return was.IsDue() && t.follows && o.Keep == "" && !slices.Contains(o.Causes, model.Cause{Kind: model.CauseGuard, Property: "onlyif"})
 }
 
 // refuse returns the result of a resource that differs from the plan.

@@ -14,6 +14,16 @@ import (
 // Adjust sets the owner, group and mode of a path where they are not nil. It does
 // not follow a link, and a link has no mode.
 func Adjust(path string, mode, uid, gid *uint32) error {
+	return changeEntry(path, func(p *parent, i *entry, base string) error {
+		if err := p.set(i, base, mode, uid, gid); err != nil {
+			return p.describe("change", base, err)
+		}
+		return nil
+	})
+}
+
+// changeEntry opens path without following a symlink, and calls change. It refuses a hard link that another user may have made.
+func changeEntry(path string, change func(p *parent, i *entry, base string) error) error {
 	p, base, err := openParent(path)
 	if err != nil {
 		return err
@@ -27,10 +37,7 @@ func Adjust(path string, mode, uid, gid *uint32) error {
 	if p.hasForeignNames(&i.stat) {
 		return fail("change", path, errForeignNames)
 	}
-	if err := p.set(i, base, mode, uid, gid); err != nil {
-		return p.describe("change", base, err)
-	}
-	return nil
+	return change(p, i, base)
 }
 
 // setAttributes sets the owner, group and mode of a new entry where n has them.

@@ -50,20 +50,7 @@ func (i *entry) setLabel(l disk.Labelling) (err error) {
 
 // relabel restores a previous SELinux label, or sets the SELinux type, on an existing path.
 func relabel(path string, l disk.Labelling) error {
-	p, base, err := openParent(path)
-	if err != nil {
-		return err
-	}
-	defer p.close()
-	i, err := openEntry(p.fd, base)
-	if err != nil {
-		return fail("look at", path, err)
-	}
-	defer i.close()
-	if p.hasForeignNames(&i.stat) {
-		return fail("change", path, errForeignNames)
-	}
-	return fail("change", path, i.setLabel(l))
+	return changeEntry(path, func(_ *parent, i *entry, _ string) error { return fail("change", path, i.setLabel(l)) })
 }
 
 // chosenLabel is the SELinux label for a new file, directory or symlink.

@@ -11,5 +11,5 @@ func ReadFreeSpace(path string) (bytes int64, isKnown bool) {
 	if unix.Statfs(path, &st) != nil || st.Blocks == 0 {
 		return 0, false
 	}
-	return int64(st.Bavail) * int64(st.Bsize), true //nolint:gosec,unconvert // no disk has 2^63 bytes; the types differ by system
+	return int64(st.Bavail) * int64(st.Bsize), true //nolint:unconvert // no disk has 2^63 bytes; the types differ by system
 }

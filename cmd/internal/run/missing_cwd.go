@@ -15,7 +15,7 @@ func noteMissingDirs(m *model.Manifest, planned []model.Result) (notes []model.P
 	var trees []string   // the changed paths that may bring subdirectories, such as a symlink or a copied tree
 	for _, n := range m.Order {
 		r := &m.Resources[n]
-		if !isDue(planned[n].Status) || r.Removal {
+		if !planned[n].Status.IsDue() || r.Removal {
 			continue
 		}
 		about := r.Spec.About()

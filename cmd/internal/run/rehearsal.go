@@ -100,13 +100,13 @@ func (r *run) checkRehearsal() *exit.Refusal {
 // After a reboot (isRest), a change that is no longer needed is allowed.
 func describeDifference(was, now model.SavedDecision, isRest bool) string {
 	switch {
-	case !isDue(was.Status) && isDue(now.Status):
+	case !was.Status.IsDue() && now.Status.IsDue():
 		return "it would change, which the plan did not show"
-	case !isDue(now.Status) && (isRest || was.Status == model.MayRun || was.Status == now.Status):
+	case !now.Status.IsDue() && (isRest || was.Status == model.MayRun || was.Status == now.Status):
 		return ""
-	case now.Status == model.Stable && isDue(was.Status):
+	case now.Status == model.Stable && was.Status.IsDue():
 		return "the plan would change it, and now it is unchanged"
-	case !isDue(now.Status):
+	case !now.Status.IsDue():
 		return "the plan has decided it otherwise"
 	case was.Edited && now.Diff != "":
 		return "its file was changed after the plan was made"
@@ -116,10 +116,6 @@ func describeDifference(was, now model.SavedDecision, isRest bool) string {
 		return "it would make another change than the plan showed"
 	}
 	return ""
-}
-
-func isDue(s model.Status) bool {
-	return s == model.WouldRun || s == model.WouldRefresh || s == model.MayRun
 }
 
 // allowsChange reports whether the saved decision covers the change in the current decision. Both must need a change.

@@ -1,15 +1,14 @@
 package jinja
 
 import (
-	"regexp"
 	"strconv"
 	"strings"
-	"sync"
 	"unicode"
 	"unicode/utf8"
 
 	"github.com/settle-cm/settle/manifests/internal/jinja/formats"
 	py "github.com/settle-cm/settle/manifests/internal/jinja/python"
+	"github.com/settle-cm/settle/model"
 )
 
 type tokenKind uint8
@@ -238,12 +237,8 @@ func (l *lexer) readToken() bool {
 }
 
 var (
-	floatLiteral = sync.OnceValue(func() *regexp.Regexp {
-		return regexp.MustCompile(`^\d(_?\d)*((\.\d(_?\d)*)?[eE][-+]?\d+|\.\d(_?\d)*)`)
-	})
-	intLiteral = sync.OnceValue(func() *regexp.Regexp {
-		return regexp.MustCompile(`^(?i:0b(_?[01])+|0o(_?[0-7])+|0x(_?[\da-f])+|[1-9](_?\d)*|0(_?0)*)`)
-	})
+	floatLiteral = model.Pattern(`^\d(_?\d)*((\.\d(_?\d)*)?[eE][-+]?\d+|\.\d(_?\d)*)`)
+	intLiteral   = model.Pattern(`^(?i:0b(_?[01])+|0o(_?[0-7])+|0x(_?[\da-f])+|[1-9](_?\d)*|0(_?0)*)`)
 )
 
 func (l *lexer) readNumber() {

@@ -164,7 +164,7 @@ func runProgram(args []string) (words []string, err error) {
 	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Minute) //nolint:forbidigo // the functions of the disk have no context
 	defer cancel()
 	var complaint strings.Builder
-	cmd := exec.CommandContext(ctx, FindProgram(), args...) //nolint:gosec // the paths are absolute, so none is a flag
+	cmd := exec.CommandContext(ctx, FindProgram(), args...) // the paths are absolute, so none is a flag
 	cmd.Env, cmd.Stderr = []string{}, &complaint
 	out, err := cmd.Output()
 	if err != nil {

@@ -5,8 +5,9 @@ import (
 	"context"
 	"slices"
 	"strings"
-	"sync"
 	"time"
+
+	"golang.org/x/sync/errgroup"
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/fetch"
@@ -30,16 +31,15 @@ func ListSites(ctx context.Context, env *kit.Env) (sites []model.Site) {
 	hosts = slices.Compact(hosts)
 
 	found := make([]model.Site, len(hosts))
-	var all sync.WaitGroup
-	slots := make(chan struct{}, 8)
+	var all errgroup.Group
+	all.SetLimit(8)
 	for n, h := range hosts {
-		all.Go(func() {
-			slots <- struct{}{}
+		all.Go(func() error {
 			found[n] = h.probe(ctx, hosts)
-			<-slots
+			return nil
 		})
 	}
-	all.Wait()
+	_ = all.Wait() // no probe returns an error
 	for n, h := range hosts {
 		secure := slices.Index(hosts, virtualHost{h.name, "443"})
 		if isTwin := h.port == "80" && secure >= 0 && found[secure].URL != ""; found[n].URL != "" && !isTwin {

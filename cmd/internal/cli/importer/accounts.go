@@ -8,6 +8,7 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"github.com/settle-cm/settle/cmd/internal/cli/importer/playbook"
+	"github.com/settle-cm/settle/cmd/internal/remote/ansiblecfg"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -61,7 +62,7 @@ func (c *conversion) checkAccount() {
 // convertGroups converts `groups` and `append`. Without `append`, Ansible removes the user from all other groups.
 func (c *conversion) convertGroups(groups *yaml.Node) {
 	e := c.main
-	if groups.Kind == yaml.ScalarNode && !playbook.IsTemplate(groups.Value) {
+	if groups.Kind == yaml.ScalarNode && !ansiblecfg.IsTemplate(groups.Value) {
 		names := list()
 		for _, name := range strings.Fields(strings.ReplaceAll(groups.Value, ",", " ")) {
 			names.Content = append(names.Content, str(name))

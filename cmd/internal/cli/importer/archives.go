@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/cli/importer/playbook"
+	"github.com/settle-cm/settle/cmd/internal/remote/ansiblecfg"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -18,7 +19,7 @@ func convertDownload(c *conversion) {
 	url, _, _ := strings.Cut(e.text("source"), "?")
 	c.placeInFolder(url)
 	kind, sum, _ := strings.Cut(c.guess(e.text("checksum")), ":")
-	isKnown := kind == "sha256" || kind == "sha512" || playbook.IsTemplate(kind)
+	isKnown := kind == "sha256" || kind == "sha512" || ansiblecfg.IsTemplate(kind)
 	switch {
 	case strings.Contains(sum, "://"), sum != "" && !isKnown:
 		c.decide("settle takes a checksum only as sha256:HEX or sha512:HEX: write that of the file")

@@ -10,6 +10,7 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"github.com/settle-cm/settle/cmd/internal/cli/importer/playbook"
+	"github.com/settle-cm/settle/cmd/internal/remote/ansiblecfg"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -109,7 +110,7 @@ func (p *Project) combine(d *draft, name string, all []assignment, firstRead map
 	areDefaults := !slices.ContainsFunc(all, func(a assignment) bool { return !a.isDefault })
 	read, isRead := firstRead[name]
 	isBorrower := func(other *draft) bool { return other.sharesPlay(d) && !slices.Contains(p.setBy[name], other) }
-	isComputed := func(a assignment) bool { return a.Loop().Key != "" || len(a.Vars) > 0 || playbook.IsTemplate(name) }
+	isComputed := func(a assignment) bool { return a.Loop().Key != "" || len(a.Vars) > 0 || ansiblecfg.IsTemplate(name) }
 	isOfFile := func(v playbook.Value) bool { return v.Rank != playbook.Included }
 	switch {
 	case slices.ContainsFunc(all, isComputed):
@@ -180,7 +181,7 @@ func chooseValue(name string, all []assignment) *yaml.Node {
 		}
 		operand, ok := toExpression(value)
 		switch {
-		case !ok || playbook.IsTemplate(when):
+		case !ok || ansiblecfg.IsTemplate(when):
 			return nil
 		case when == "":
 			return str("{{ " + code + operand + " }}")

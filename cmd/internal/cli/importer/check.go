@@ -13,6 +13,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/cli/importer/playbook"
 	"github.com/settle-cm/settle/cmd/internal/project/argfiles"
 	"github.com/settle-cm/settle/cmd/internal/project/typetable"
+	"github.com/settle-cm/settle/cmd/internal/remote/ansiblecfg"
 	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/manifests/outside"
@@ -231,7 +232,7 @@ func (p *Project) isAbout(problem model.Problem, d *draft, e *entry) bool {
 // isReaderOf attributes a validation error to an entry with a templated name. It reports whether the error is in a variable
 // that s reads.
 func (s *step) isReaderOf(problem model.Problem, e *entry) bool {
-	return playbook.IsTemplate(e.name) && strings.HasPrefix(problem.ID, e.typ+"#") && slices.Contains(s.reads, problem.Variable)
+	return ansiblecfg.IsTemplate(e.name) && strings.HasPrefix(problem.ID, e.typ+"#") && slices.Contains(s.reads, problem.Variable)
 }
 
 func (p *Project) findDraftAt(path string) (*draft, bool) {

@@ -9,6 +9,7 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"github.com/settle-cm/settle/cmd/internal/cli/importer/playbook"
+	"github.com/settle-cm/settle/cmd/internal/remote/ansiblecfg"
 	"github.com/settle-cm/settle/manifests/schema"
 	"github.com/settle-cm/settle/model"
 )
@@ -26,7 +27,7 @@ func quote(text string) string {
 	if plainWord().MatchString(text) {
 		return text
 	}
-	if code, ok := toExpression(str(text)); ok && playbook.IsTemplate(text) {
+	if code, ok := toExpression(str(text)); ok && ansiblecfg.IsTemplate(text) {
 		return "{{ " + code + " | quote }}"
 	}
 	return "'" + strings.ReplaceAll(text, "'", `'\''`) + "'"
@@ -246,7 +247,7 @@ func convertFail(c *conversion) {
 
 func convertAssert(c *conversion) {
 	that := conjoin(playbook.ListConditions(c.Argument("that")))
-	if that == "" || playbook.IsTemplate(that) || c.Argument("that").Kind == yaml.MappingNode {
+	if that == "" || ansiblecfg.IsTemplate(that) || c.Argument("that").Kind == yaml.MappingNode {
 		c.decide("Jinja computes its conditions: write a fail with the opposite condition")
 	}
 	c.when = append(slices.Clip(c.when), "not "+enclose(that))

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/settle-cm/settle/cmd/internal/cli/importer/playbook"
+	"github.com/settle-cm/settle/cmd/internal/remote/ansiblecfg"
 )
 
 func convertDatabaseRole(c *conversion) {
@@ -30,7 +30,7 @@ func convertDatabaseUser(c *conversion) {
 	var grants []string
 	for part := range strings.SplitSeq(c.text("priv"), "/") {
 		object, rights, ok := strings.Cut(part, ":")
-		if !ok || playbook.IsTemplate(rights) || strings.ContainsAny(rights, "(}") {
+		if !ok || ansiblecfg.IsTemplate(rights) || strings.ContainsAny(rights, "(}") {
 			grants = nil
 			break
 		}
@@ -54,7 +54,7 @@ func convertGrant(c *conversion) {
 	schema, kind := cmp.Or(c.text("schema"), "public"), cmp.Or(c.text("type"), "table")
 	var on string
 	switch {
-	case rights == "" || playbook.IsTemplate(rights) || strings.Contains(objects, ","):
+	case rights == "" || ansiblecfg.IsTemplate(rights) || strings.Contains(objects, ","):
 	case kind == "database" && (objects == "" || objects == c.main.name):
 		on = "database " + c.main.name
 	case kind == "schema":

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/cli/importer/playbook"
+	"github.com/settle-cm/settle/cmd/internal/remote/ansiblecfg"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -65,7 +66,7 @@ func (c *conversion) placeInFolder(source string) {
 		return
 	}
 	name := source[strings.LastIndexByte(source, '/')+1:]
-	if code, ok := toExpression(str(source)); playbook.IsTemplate(name) || strings.Contains(name, "}}") {
+	if code, ok := toExpression(str(source)); ansiblecfg.IsTemplate(name) || strings.Contains(name, "}}") {
 		if !ok {
 			c.decide("its dest is a directory: add the name of the file to the path")
 		}

@@ -6,7 +6,7 @@ import (
 	"regexp/syntax"
 	"strings"
 
-	"github.com/settle-cm/settle/cmd/internal/cli/importer/playbook"
+	"github.com/settle-cm/settle/cmd/internal/remote/ansiblecfg"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -134,7 +134,7 @@ func (c *conversion) requireFile() {
 
 // quotePattern is regexp.QuoteMeta for a string that may contain Jinja.
 func quotePattern(text string) string {
-	if code, ok := toExpression(str(text)); ok && playbook.IsTemplate(text) {
+	if code, ok := toExpression(str(text)); ok && ansiblecfg.IsTemplate(text) {
 		return "{{ " + code + " | regex_escape }}"
 	}
 	return regexp.QuoteMeta(text)

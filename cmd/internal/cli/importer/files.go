@@ -13,6 +13,7 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/bounded"
 	"github.com/settle-cm/settle/cmd/internal/cli/importer/playbook"
+	"github.com/settle-cm/settle/cmd/internal/remote/ansiblecfg"
 	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/model"
 )
@@ -155,7 +156,7 @@ var rolePath = model.Pattern(`^\{\{\s*(role_path|playbook_dir)\s*\}\}/`)
 func (c *conversion) findSource(subdir string) (paths []string, source string) {
 	source = c.text("src")
 	paths, source = c.locateSource(subdir, source, toGlob(source) != source)
-	if paths == nil && !playbook.IsTemplate(source) {
+	if paths == nil && !ansiblecfg.IsTemplate(source) {
 		c.decide("the project has no file " + source + ", and a host gets only the files of the project: add it, or correct the path")
 	}
 	return paths, source
@@ -249,7 +250,7 @@ func convertCopy(c *conversion) {
 // checkRemoteSource marks a copy with `remote_src` for a manual decision if its source is relative or a directory.
 func (c *conversion) checkRemoteSource(source string) {
 	switch {
-	case !strings.HasPrefix(c.guess(source), "/") && !playbook.IsTemplate(source):
+	case !strings.HasPrefix(c.guess(source), "/") && !ansiblecfg.IsTemplate(source):
 		c.decide("it copies a relative path on the host: write source with an absolute path, and recurse for a directory")
 	case slices.ContainsFunc(expandItems(c.Task, source), c.isFolderInSite):
 		c.decide("it copies a directory on the host: write a file with source and recurse, and add the directory's name to path unless src ends in a slash; " +

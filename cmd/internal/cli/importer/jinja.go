@@ -7,6 +7,7 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"github.com/settle-cm/settle/cmd/internal/cli/importer/playbook"
+	"github.com/settle-cm/settle/cmd/internal/remote/ansiblecfg"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/value"
@@ -192,7 +193,7 @@ func str(text string) *yaml.Node {
 // literal returns a YAML string node that Jinja will not render.
 func literal(text string) *yaml.Node {
 	n := str(text)
-	if playbook.IsTemplate(text) {
+	if ansiblecfg.IsTemplate(text) {
 		n.Value, n.Tag, n.Style = strings.ReplaceAll(text, "${", "$ {"), parse.UnsafeTag, n.Style|yaml.TaggedStyle // !unsafe strings must not contain ${
 	}
 	return n

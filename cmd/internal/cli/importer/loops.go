@@ -8,6 +8,7 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"github.com/settle-cm/settle/cmd/internal/cli/importer/playbook"
+	"github.com/settle-cm/settle/cmd/internal/remote/ansiblecfg"
 	"github.com/settle-cm/settle/manifests/parse"
 )
 
@@ -119,7 +120,7 @@ func (c *conversion) isFlat(n *yaml.Node) bool {
 	}
 	code, isWhole := wholeExpression(n.Value)
 	return isWhole && !slices.ContainsFunc(c.site.Values[code], func(v playbook.Value) bool {
-		isText := v.Node.Kind == yaml.ScalarNode && !playbook.IsTemplate(v.Node.Value) && !parse.IsNull(v.Node)
+		isText := v.Node.Kind == yaml.ScalarNode && !ansiblecfg.IsTemplate(v.Node.Value) && !parse.IsNull(v.Node)
 		return isText || v.Node.Kind == yaml.SequenceNode && slices.ContainsFunc(v.Node.Content, c.mayBeList)
 	})
 }

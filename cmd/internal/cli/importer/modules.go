@@ -9,6 +9,7 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"github.com/settle-cm/settle/cmd/internal/cli/importer/playbook"
+	"github.com/settle-cm/settle/cmd/internal/remote/ansiblecfg"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/manifests/schema"
 	"github.com/settle-cm/settle/model"
@@ -169,7 +170,7 @@ func (c *conversion) convertState(state string) {
 	for written := range strings.FieldsSeq(c.module.states) {
 		name, ensure, _ := strings.Cut(written, ">")
 		switch {
-		case name == "*" && playbook.IsTemplate(state):
+		case name == "*" && ansiblecfg.IsTemplate(state):
 			c.main.set("ensure", str(state))
 			return
 		case name == state && ensure != "":
@@ -199,7 +200,7 @@ func (c *conversion) fit(typ, property string, n *yaml.Node) *yaml.Node {
 	truth, isTruth := playbook.ReadTruth(n.Value)
 	_, isSwitch := value.ParseSwitch(n.Value)
 	switch {
-	case playbook.IsTemplate(n.Value):
+	case ansiblecfg.IsTemplate(n.Value):
 		return str(n.Value)
 	case property == "mode":
 		return c.fitMode(n)

@@ -10,6 +10,7 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"github.com/settle-cm/settle/cmd/internal/cli/importer/playbook"
+	"github.com/settle-cm/settle/cmd/internal/remote/ansiblecfg"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -41,7 +42,7 @@ func convertPackage(c *conversion) {
 
 func (c *conversion) convertNames() {
 	e := c.main
-	if n := e.get("package"); n.Kind == yaml.ScalarNode && !playbook.IsTemplate(n.Value) && strings.ContainsAny(n.Value, ",=") {
+	if n := e.get("package"); n.Kind == yaml.ScalarNode && !ansiblecfg.IsTemplate(n.Value) && strings.ContainsAny(n.Value, ",=") {
 		e.set("package", list())
 		for name := range strings.SplitSeq(n.Value, ",") {
 			e.get("package").Content = append(e.get("package").Content, str(strings.TrimSpace(name)))
@@ -52,7 +53,7 @@ func (c *conversion) convertNames() {
 	if c.truth(false, "autoremove") {
 		c.remark("settle does not remove the packages that are no longer needed.")
 	}
-	if playbook.IsTemplate(e.text("ensure")) && c.truth(false, "purge") {
+	if ansiblecfg.IsTemplate(e.text("ensure")) && c.truth(false, "purge") {
 		c.decide("Jinja computes its state, and purge is a state of its own: let ensure give purged in place of absent")
 	}
 	switch e.text("ensure") {
@@ -104,7 +105,7 @@ func (c *conversion) convertUpgrade(kind string) {
 	c.main, c.entries = nil, nil
 	e := c.addNamed("upgrade", "all")
 	switch {
-	case hasNames || playbook.IsTemplate(kind):
+	case hasNames || ansiblecfg.IsTemplate(kind):
 		c.decide("its upgrade is computed, or stands beside names: write an upgrade")
 	case kind == "dist" || kind == "full":
 		e.set("removals", word("true"))
@@ -142,7 +143,7 @@ func convertAnswer(c *conversion) {
 	case e.text("kind") == "password":
 		e.unset("kind")
 		e.set("password", str(answer.Value))
-	case e.text("kind") == "boolean" && !playbook.IsTemplate(answer.Value):
+	case e.text("kind") == "boolean" && !ansiblecfg.IsTemplate(answer.Value):
 		truth, _ := playbook.ReadTruth(answer.Value)
 		e.set("value", str(fmt.Sprint(truth)))
 	default:
@@ -166,7 +167,7 @@ func convertPip(c *conversion) {
 	if c.text("state") == "latest" {
 		e.set("upgrade", word("true"))
 	}
-	if options := c.text("extra_args"); playbook.IsTemplate(options) || strings.ContainsAny(options, `"'`) {
+	if options := c.text("extra_args"); ansiblecfg.IsTemplate(options) || strings.ContainsAny(options, `"'`) {
 		c.decide("its extra_args are computed or quoted: list them under options")
 	} else if options += choose(c.truth(false, "break_system_packages"), " --break-system-packages", ""); options != "" {
 		e.set("options", oneOrList(strings.Fields(options), yaml.FlowStyle))
@@ -261,7 +262,7 @@ func convertFirewall(c *conversion) {
 		return t.Module == "ufw" && playbook.TextOf(t.Argument("state")) == "enabled" && !isNarrower
 	}
 	switch {
-	case playbook.IsTemplate(c.text("direction")) && c.Argument("rule") == nil:
+	case ansiblecfg.IsTemplate(c.text("direction")) && c.Argument("rule") == nil:
 		c.decide("Jinja computes its direction: write incoming, outgoing and routed in a ufw that is called firewall, as the others are")
 	case state == "disabled" || state == "enabled":
 		e.set("enabled", word(fmt.Sprint(state == "enabled")))

@@ -10,6 +10,7 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"github.com/settle-cm/settle/cmd/internal/cli/importer/playbook"
+	"github.com/settle-cm/settle/cmd/internal/remote/ansiblecfg"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -46,7 +47,7 @@ func (p *Project) readValuesOfPlay(d *draft) {
 		switch {
 		case path != "":
 			d.addValues(str(relate(d.Dir, path)), false)
-		case playbook.IsTemplate(name) && isChosenByFacts(name):
+		case ansiblecfg.IsTemplate(name) && isChosenByFacts(name):
 			d.addValues(str(name), false)
 		default:
 			p.decideInPlay(d, "vars_files "+name, "the file "+name+" is missing, or a variable chooses it: name it under vars_from, or move its values into group_vars")
@@ -187,7 +188,7 @@ func includeVars(c *conversion) {
 			paths = nil
 		}
 	}
-	isRanked := func(path string) bool { return playbook.IsTemplate(path) || strings.Contains("/"+path, "/vars/") }
+	isRanked := func(path string) bool { return ansiblecfg.IsTemplate(path) || strings.Contains("/"+path, "/vars/") }
 	switch {
 	case len(paths) == 0, files.hasOutside, slices.ContainsFunc(paths, func(path string) bool { return !isChosenByFacts(path) || !isRanked(path) }):
 		c.decide("only facts can choose a file of values, and it has to lie in vars: move its values into group_vars, or name one fixed file under vars_from")

@@ -3,8 +3,6 @@ package origins
 import (
 	"cmp"
 	"context"
-	"errors"
-	"io/fs"
 	"maps"
 	"os"
 	"path/filepath"
@@ -15,6 +13,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/project/argfiles"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/providers/files"
 )
 
 // Project is a manifest's directory and the origins of its copied types.
@@ -54,11 +53,6 @@ func (p *Project) locate(names ...string) string {
 // ListCopied returns the names of the types that have an origin, sorted.
 func (p *Project) ListCopied() []string { return slices.Sorted(maps.Keys(p.origins)) }
 
-func exists(path string) bool {
-	_, err := os.Lstat(path)
-	return !errors.Is(err, fs.ErrNotExist)
-}
-
 // State describes how a type's folder compares with its recorded origin.
 type State string
 
@@ -79,30 +73,30 @@ type present struct {
 
 func (p *Project) inspect(ctx context.Context, name string) (present, error) {
 	dir := p.locate(name)
-	if !exists(dir) {
+	if !files.Exists(dir) {
 		return present{state: Missing}, nil
 	}
-	files, err := readFolder(os.DirFS(dir))
+	content, err := readFolder(os.DirFS(dir))
 	if err != nil {
 		return present{}, exit.Refuse(exit.Unreadable, "read %s: %w", dir, model.WithoutPath(err))
 	}
 	origin, isCopied := p.origins[name]
 	switch {
 	case !isCopied:
-		return present{state: Own, files: files}, nil
-	case files.sum() == origin.Checksum:
-		return present{state: Unedited, files: files}, nil
+		return present{state: Own, files: content}, nil
+	case content.sum() == origin.Checksum:
+		return present{state: Unedited, files: content}, nil
 	}
-	now := present{state: Edited, files: files, ignored: folder{}}
+	now := present{state: Edited, files: content, ignored: folder{}}
 	for _, path := range listIgnored(ctx, dir) {
-		if f, isFile := files[path]; isFile {
+		if f, isFile := content[path]; isFile {
 			now.ignored[path] = f
-			delete(files, path)
+			delete(content, path)
 		}
 	}
-	if files.sum() == origin.Checksum {
+	if content.sum() == origin.Checksum {
 		now.state = Unedited
-	} else if len(files) == 0 && !exists(filepath.Join(dir, definition)) { // git rm leaves the ignored files
+	} else if len(content) == 0 && !files.Exists(filepath.Join(dir, definition)) { // git rm leaves the ignored content
 		now.state = Missing
 	}
 	return now, nil

@@ -15,6 +15,8 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"golang.org/x/sync/errgroup"
+
 	"github.com/settle-cm/settle/cmd/internal/bounded"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/shelltext"
@@ -259,16 +261,15 @@ func (p *Passwords) HasTried(data []byte) bool {
 // Prepare decrypts vaults in parallel to fill the cache. Each vault has its own salt, so each needs a key derivation that
 // takes milliseconds.
 func (p *Passwords) Prepare(vaults []string) {
-	var all sync.WaitGroup
-	turns := make(chan struct{}, runtime.GOMAXPROCS(0))
+	var all errgroup.Group
+	all.SetLimit(runtime.GOMAXPROCS(0))
 	for _, text := range vaults {
-		turns <- struct{}{}
-		all.Go(func() {
-			_, _ = p.Decrypt([]byte(text)) // the error is reported when the vault is used
-			<-turns
+		all.Go(func() error {
+			_, err := p.Decrypt([]byte(text))
+			return err
 		})
 	}
-	all.Wait()
+	_ = all.Wait() // an error is reported when the vault is used
 }
 
 // try decrypts a vault. Like Ansible, it tries the passwords with a matching vault id first, and then the others.

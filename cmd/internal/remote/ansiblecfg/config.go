@@ -239,3 +239,8 @@ func findHome(name string) string {
 func refuse(pos model.Pos, message, suggestion string) error {
 	return model.Problems{{Pos: pos, Advice: model.Advice{Message: message, Suggestion: suggestion}}}
 }
+
+// IsTemplate reports whether text contains Jinja syntax.
+func IsTemplate(text string) bool {
+	return strings.Contains(text, "{{") || strings.Contains(text, "{%") || strings.Contains(text, "{#")
+}

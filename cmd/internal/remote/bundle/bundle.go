@@ -45,13 +45,8 @@ type Info struct {
 	Size   int64  // packed bytes
 }
 
-// Pack writes the entries that List finds below dir to w as a tar.gz. The same files give
+// PackEntries writes entries below dir to w as a tar.gz; nil means all that List finds. The same files give
 // the same bytes: names are sorted, times and owners are zero, modes are 0644 or 0755.
-func Pack(dir string, w io.Writer, limits Limits) (Info, error) {
-	return PackEntries(dir, nil, w, limits)
-}
-
-// PackEntries is Pack for given entries. nil stands for those of List.
 func PackEntries(dir string, entries []Entry, w io.Writer, limits Limits) (Info, error) {
 	hash := sha256.New()
 	out := &countingWriter{w: io.MultiWriter(w, hash), limit: limits.Packed}

@@ -33,7 +33,7 @@ var site = map[string]string{"settle.yaml": "name: a\nresources: []\n", "common.
 func packed(t *testing.T, dir string) ([]byte, Info) {
 	t.Helper()
 	var out bytes.Buffer
-	info, err := Pack(dir, &out, DefaultLimits)
+	info, err := PackEntries(dir, nil, &out, DefaultLimits)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -126,18 +126,18 @@ func TestPackRefuses(t *testing.T) {
 					t.Fatal(err)
 				}
 			}
-			_, err := Pack(dir, io.Discard, small)
+			_, err := PackEntries(dir, nil, io.Discard, small)
 			if err == nil || err.Error() != "pack "+dir+": "+c.want {
 				t.Errorf("says %v", err)
 			}
 		})
 	}
-	if _, err := Pack(makeFiles(t, site), io.Discard, Limits{Packed: 10, Unpacked: 1 << 20, Entries: 100}); err == nil || !strings.HasSuffix(err.Error(), "a packed bundle has at most 10 bytes") {
+	if _, err := PackEntries(makeFiles(t, site), nil, io.Discard, Limits{Packed: 10, Unpacked: 1 << 20, Entries: 100}); err == nil || !strings.HasSuffix(err.Error(), "a packed bundle has at most 10 bytes") {
 		t.Errorf("says %v", err)
 	}
 }
 
-// archive makes a tar.gz of entries that Pack would never write.
+// archive makes a tar.gz of entries that PackEntries would never write.
 func archive(t *testing.T, entries ...tar.Header) []byte {
 	t.Helper()
 	var out bytes.Buffer

@@ -34,7 +34,7 @@ func TestBadIgnoreFile(t *testing.T) {
 		"\xff\xfea\x00\n\x00": "is not UTF-8",
 		"*.yaml\n":            ".settleignore names settle.yaml",
 	} {
-		_, err := Pack(makeFiles(t, map[string]string{IgnoreFile: ignore, "settle.yaml": ""}), io.Discard, DefaultLimits)
+		_, err := PackEntries(makeFiles(t, map[string]string{IgnoreFile: ignore, "settle.yaml": ""}), nil, io.Discard, DefaultLimits)
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v, want %s", ignore, err, want)
 		}

@@ -26,7 +26,7 @@ const Encrypted = ".age"
 //
 // providers/unpack also unpacks tar archives into a root, and shares no code with
 // this: it takes the archives that others make, of many formats, and bends them into
-// shape. A bundle was made by Pack and signed, so that everything that Pack does not
+// shape. A bundle was made by PackEntries and signed, so that everything that PackEntries does not
 // write is an attack and an error here.
 //
 // It leaves out the files of other machines in hosts/; an empty machine keeps
@@ -83,7 +83,7 @@ type unpacker struct {
 	bytes   int64
 }
 
-// add writes one entry, or refuses the whole bundle. A bundle of Pack has none of the
+// add writes one entry, or refuses the whole bundle. A bundle of PackEntries has none of the
 // forms that are refused, so each of them is an attack or a damage.
 func (u *unpacker) add(h *tar.Header, content io.Reader) error {
 	u.entries++

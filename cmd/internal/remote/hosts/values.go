@@ -12,6 +12,7 @@ import (
 
 	"gopkg.in/yaml.v3"
 
+	"github.com/settle-cm/settle/cmd/internal/remote/ansiblecfg"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/model"
 )
@@ -95,9 +96,7 @@ func (h *Host) findUsed(isUsed func(name string) bool) map[*Variable]bool {
 	return used
 }
 
-func isTemplate(n *yaml.Node) bool {
-	return strings.Contains(n.Value, "{{") || strings.Contains(n.Value, "{%") || strings.Contains(n.Value, "{#")
-}
+func isTemplate(n *yaml.Node) bool { return ansiblecfg.IsTemplate(n.Value) }
 
 // Reader evaluates and caches host variables. It is not safe for concurrent use.
 type Reader struct {

@@ -10,6 +10,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/remote/client"
 	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
+	"github.com/settle-cm/settle/cmd/internal/run/verdict"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -59,7 +60,7 @@ func (r *Run) judge(ctx context.Context, n int, q wire.LoginQuestion) *wire.Logi
 		failure = r.probe(ctx, n, 0, first)
 	case q.IsBefore:
 	case q.IsTrial:
-		pause(ctx, r.Dialer.Beat.Pause()/2) // sshd may be in the middle of a reload
+		_ = verdict.Pause(ctx, r.Dialer.Beat.Pause()/2) // sshd may be in the middle of a reload
 		if failure = r.probe(ctx, n, 0, w.next()); failure == nil {
 			v = r.describeMove(ctx, w)
 		}
@@ -84,7 +85,7 @@ func (r *Run) judge(ctx context.Context, n int, q wire.LoginQuestion) *wire.Logi
 func (r *Run) confirm(ctx context.Context, n int, q wire.LoginQuestion) wire.LoginAnswer {
 	w, beat := r.session(n).watch, r.Dialer.Beat
 	if q.MayClose {
-		pause(ctx, beat.Pause()/2) // sshd may still be listening on its old port
+		_ = verdict.Pause(ctx, beat.Pause()/2) // sshd may still be listening on its old port
 	}
 	failure := r.probe(ctx, n, beat.Silence(), w.next())
 	if failure != nil && len(w.logins) > 1 && r.probe(ctx, n, 0, w.logins[0]) == nil {
@@ -156,19 +157,10 @@ func (r *Run) probe(ctx context.Context, n int, patience time.Duration, logins .
 		if wait == r.Dialer.Beat.Pace() {
 			r.Show.Log(n, "waiting for a new login: "+failure.Message)
 		}
-		if !pause(ctx, wait-time.Since(began)) {
+		if verdict.Pause(ctx, wait-time.Since(began)) != nil {
 			return failure
 		}
 	}
-}
-
-// pause sleeps for d. It returns false if ctx is canceled.
-func pause(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-ctx.Done():
-	case <-time.After(d):
-	}
-	return ctx.Err() == nil
 }
 
 // rejoin reconnects and resumes following the run if the connection broke before the report. It does so only if the host
@@ -212,7 +204,7 @@ func (r *Run) reconnect(ctx context.Context, n int, w *watch) (opened *client.Se
 				r.Show.Log(n, "a new login is refused: "+failure.Message)
 			}
 		}
-		if !pause(ctx, beat.Pace()-time.Since(began)) {
+		if verdict.Pause(ctx, beat.Pace()-time.Since(began)) != nil {
 			break
 		}
 	}

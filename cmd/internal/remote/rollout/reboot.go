@@ -142,7 +142,7 @@ func checkPlanned(plan *model.Report, planned []string) error {
 
 func listPending(plan *model.Report) (ids []string) {
 	for i := range plan.Resources {
-		if o := &plan.Resources[i]; o.Status == model.WouldRun || o.Status == model.WouldRefresh || o.Status == model.MayRun {
+		if o := &plan.Resources[i]; o.Status.IsDue() {
 			ids = append(ids, o.ID)
 		}
 	}

@@ -17,6 +17,8 @@ import (
 	"syscall"
 	"time"
 
+	"golang.org/x/sync/errgroup"
+
 	"github.com/settle-cm/settle/cmd/internal/encrypted"
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/remote/client"
@@ -150,29 +152,32 @@ func hasFailed(o *runinfo.HostRun) bool {
 }
 
 func (r *Run) together(ctx context.Context, some []int, most int, do step) {
-	var all sync.WaitGroup
-	slots := make(chan struct{}, min(most, len(some)))
+	var all errgroup.Group
+	all.SetLimit(min(most, len(some)))
 	for _, n := range some {
-		slots <- struct{}{}
-		all.Go(func() {
-			defer func() { <-slots }()
-			if ctx.Err() != nil {
-				r.finish(n, r.notStarted(n, context.Cause(ctx)), false)
-				return
-			}
-			if why := r.stopped.Load(); why != nil {
-				r.finish(n, r.notStarted(n, *why), false)
-				return
-			}
-			r.Show.Started(n)
-			result, err := do(ctx, n)
-			o := r.outcome(ctx, n, &result.Report, err)
-			o.Helpers = result.Helpers
-			r.concludeHooks(ctx, n, &o)
-			r.finish(n, o, result.Asks)
+		all.Go(func() error {
+			r.runHost(ctx, n, do)
+			return nil
 		})
 	}
-	all.Wait()
+	_ = all.Wait() // a failure is in the host's outcome
+}
+
+func (r *Run) runHost(ctx context.Context, n int, do step) {
+	if ctx.Err() != nil {
+		r.finish(n, r.notStarted(n, context.Cause(ctx)), false)
+		return
+	}
+	if why := r.stopped.Load(); why != nil {
+		r.finish(n, r.notStarted(n, *why), false)
+		return
+	}
+	r.Show.Started(n)
+	result, err := do(ctx, n)
+	o := r.outcome(ctx, n, &result.Report, err)
+	o.Helpers = result.Helpers
+	r.concludeHooks(ctx, n, &o)
+	r.finish(n, o, result.Asks)
 }
 
 func (r *Run) finish(n int, o runinfo.HostRun, waits bool) {

@@ -165,7 +165,7 @@ func (s *snapshot) compress(spans []spool.Span, crc uint32) (*spool.Selection, e
 		parts = append(parts, s.deflated[span])
 	}
 	trailer := binary.LittleEndian.AppendUint32([]byte(finalBlock), crc)
-	trailer = binary.LittleEndian.AppendUint32(trailer, uint32(s.plain.Select(spans...).Size())) //nolint:gosec // gzip stores the size modulo 2^32
+	trailer = binary.LittleEndian.AppendUint32(trailer, uint32(s.plain.Select(spans...).Size())) // gzip stores the size modulo 2^32
 	return s.packed.Select(append(parts, s.appendPacked(trailer))...), nil
 }
 

@@ -2,16 +2,14 @@ package escape
 
 import (
 	"bytes"
-	"regexp"
-	"sync"
+
+	"github.com/settle-cm/settle/model"
 )
 
 // colorCode matches an ANSI colour or style sequence, captured as group 1. The match also includes the "select ASCII" code
 // that tput writes before it, and the "erase to end of line" code that grep and gcc write after it, so that both are
 // dropped instead of escaped.
-var colorCode = sync.OnceValue(func() *regexp.Regexp {
-	return regexp.MustCompile(`(?:\x1b\(B)?(\x1b\[[0-9;:]*m)(?:\x1b\[K)?`)
-})
+var colorCode = model.Pattern(`(?:\x1b\(B)?(\x1b\[[0-9;:]*m)(?:\x1b\[K)?`)
 
 // StripColors removes ANSI colour codes from text.
 func StripColors(text string) string { return colorCode().ReplaceAllString(text, "") }

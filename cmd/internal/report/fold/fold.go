@@ -125,7 +125,7 @@ func isFollower(o *model.ResourceReport) bool {
 		return false
 	}
 	if o.Type == "service" {
-		return o.Status == model.Changed || isDue(o)
+		return o.Status == model.Changed || o.Status.IsDue()
 	}
 	return o.ID == o.Brief.Role.ID && creates(o) && hasOnlyProperties(o)
 }
@@ -154,10 +154,6 @@ func IsLoginFile(o *model.ResourceReport) bool { return slices.ContainsFunc(o.Ca
 // isPlainPart reports whether o is declared only by roles, has no warnings, and was not changed outside settle.
 func isPlainPart(o *model.ResourceReport) bool {
 	return o.Brief.Role.ID != "" && len(o.Warnings) == 0 && !o.Has(model.CauseChangedOutside)
-}
-
-func isDue(o *model.ResourceReport) bool {
-	return o.Status == model.WouldRun || o.Status == model.WouldRefresh || o.Status == model.MayRun
 }
 
 // creates reports whether o created its object for the first time, or is certain to do so.

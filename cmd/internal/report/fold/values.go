@@ -50,7 +50,7 @@ func listDisclosed(o *model.ResourceReport) []string {
 	for _, c := range o.Causes {
 		texts = append(texts, c.To)
 	}
-	if isDue(o) {
+	if o.Status.IsDue() {
 		return append(texts, o.Command, o.Diff)
 	}
 	if creates(o) && slices.ContainsFunc(o.Causes, isPublicMode) {

@@ -69,7 +69,7 @@ func HTML(reports []model.Report, o Options) []byte {
 // renderGraphPage returns a graph on a page of its own.
 func renderGraphPage(g Graph) []byte {
 	f := newFigure(g)
-	p := page{Title: "settle graph", Drawing: template.HTML(f.svg("")), Name: escape.Text(cmp.Or(g.Name, "Graph")), Counted: model.CountNoun(len(g.Nodes), "resource"), Legend: usedEdgeStyles(g.Edges)} //nolint:gosec // svg escapes every text
+	p := page{Title: "settle graph", Drawing: template.HTML(f.svg("")), Name: escape.Text(cmp.Or(g.Name, "Graph")), Counted: model.CountNoun(len(g.Nodes), "resource"), Legend: usedEdgeStyles(g.Edges)} // svg escapes every text
 	return p.bytes()
 }
 
@@ -78,7 +78,7 @@ func (p *page) bytes() []byte {
 	if p.Site != nil {
 		css += statusCSS
 	}
-	p.CSS, p.JS = template.CSS(css), template.JS(pageJS) //nolint:gosec // our own files
+	p.CSS, p.JS = template.CSS(css), template.JS(pageJS) // our own files
 	p.Policy = "default-src 'none'; style-src " + hashOf(css) + "; script-src " + hashOf(pageJS) + "; base-uri 'none'; form-action 'none'"
 	var b bytes.Buffer
 	if err := pageTemplate().Execute(&b, p); err != nil {

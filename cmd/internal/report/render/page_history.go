@@ -144,5 +144,5 @@ func drawTrend(title string, rows []indexRow, value func(i int) (n int64, text s
 		fmt.Fprintf(&b, `<a href="%s">%s</a>`+"\n", row.Href, bar)
 	}
 	b.WriteString("</svg></figure>\n")
-	return template.HTML(b.String()) //nolint:gosec // every text in it is escaped
+	return template.HTML(b.String()) // every text in it is escaped
 }

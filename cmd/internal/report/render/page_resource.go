@@ -77,7 +77,7 @@ func groupOf(o *model.ResourceReport) pageGroup {
 		return checkGroup
 	case isDueRemoval(o):
 		return removalGroup
-	case isDue(o):
+	case o.Status.IsDue():
 		return pendingGroup
 	case o.Status == model.Changed:
 		return changedGroup
@@ -89,7 +89,7 @@ func groupOf(o *model.ResourceReport) pageGroup {
 
 // isDueRemoval reports whether a plan is going to remove something for a resource, or may.
 func isDueRemoval(o *model.ResourceReport) bool {
-	return isDue(o) && (o.Action == model.ActionRemove || o.Has(model.CauseRemoved) || o.Has(model.CauseUnwanted))
+	return o.Status.IsDue() && (o.Action == model.ActionRemove || o.Has(model.CauseRemoved) || o.Has(model.CauseUnwanted))
 }
 
 // resultKey returns the key by which the page filters: the status, or for a plan

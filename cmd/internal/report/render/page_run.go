@@ -92,13 +92,13 @@ func newPageRun(r *model.Report, edges []Edge, n int) pageRun {
 	p.splitResources()
 	target := func(n int) string { return "#" + p.resourceKey(n) }
 	if f := newRunFigure(r, edges, target); len(f.Nodes) > 0 {
-		p.Graph = template.HTML(f.svg("")) //nolint:gosec // every text in it is escaped
+		p.Graph = template.HTML(f.svg("")) // every text in it is escaped
 		p.Legend, p.LargeGraph = usedEdgeStyles(f.Edges), len(f.Nodes) >= largeGraph
 		if n := len(r.Resources) - len(f.Nodes); n > 0 {
 			p.NotDrawn = model.CountNoun(n, "resource")
 		}
 	}
-	p.Timeline = template.HTML(drawTimeline(r, target)) //nolint:gosec // every text in it is escaped
+	p.Timeline = template.HTML(drawTimeline(r, target)) // every text in it is escaped
 	return p
 }
 
@@ -289,7 +289,7 @@ func (p *pageRun) addResources(r *model.Report, edges []Edge) {
 func (p *pageRun) openPlanned(r *model.Report, counted *countedRows) {
 	var due []int
 	for i := range r.Resources {
-		if o := &r.Resources[i]; !counted.has(i) && isDue(o) && (o.Diff != "" || isDueRemoval(o) || o.Type == "exec" || possibleAction(o) != "") {
+		if o := &r.Resources[i]; !counted.has(i) && o.Status.IsDue() && (o.Diff != "" || isDueRemoval(o) || o.Type == "exec" || possibleAction(o) != "") {
 			due = append(due, i)
 		}
 	}

@@ -92,15 +92,10 @@ func isRefreshed(o *model.ResourceReport) bool {
 	return len(o.RefreshedBy) > 0 || o.Has(model.CauseRefresh)
 }
 
-// isDue reports whether a resource of a plan would or may run.
-func isDue(o *model.ResourceReport) bool {
-	return o.Status == model.WouldRun || o.Status == model.WouldRefresh || o.Status == model.MayRun
-}
-
 // isDueCheck reports whether a resource of a plan would or may run, but can never
 // change anything.
 func isDueCheck(o *model.ResourceReport) bool {
-	return o.Action == model.ActionCheck && isDue(o)
+	return o.Action == model.ActionCheck && o.Status.IsDue()
 }
 
 // outputLines returns the lines of a resource's output. Of a progress bar, which

@@ -40,9 +40,9 @@ func reasonText(o *model.ResourceReport) string {
 		phrases = describeNew(o, phrases)
 	case o.Status == model.Changed && action == model.ActionRemove: // after a removal, "is not installed" is redundant
 		phrases, _ = cutPackages(o, phrases, model.CauseUnwanted)
-	case isDue(o) && action == model.NoAction: // only the declared properties are known
+	case o.Status.IsDue() && action == model.NoAction: // only the declared properties are known
 		phrases = append([]string{describeInitial(o)}, phrases...)
-	case isDue(o):
+	case o.Status.IsDue():
 		phrases = append(phrases, describeInitial(o))
 	}
 	if at := slices.IndexFunc(phrases, func(p string) bool { return strings.HasPrefix(p, wordRemoves) }); at >= 0 && o.Action == model.ActionRemove {

@@ -33,7 +33,7 @@ func summaryLine(r *model.Report) string {
 func planCounts(r *model.Report) string {
 	n := map[string]int{}
 	for i := range r.Resources {
-		if o := &r.Resources[i]; isDue(o) {
+		if o := &r.Resources[i]; o.Status.IsDue() {
 			n[kindOf(o)]++
 		}
 	}

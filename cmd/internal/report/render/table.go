@@ -131,7 +131,7 @@ func resourceRow(r *model.Report, o *model.ResourceReport, opts Options) row {
 		line.below = append(line.below, "tags: "+escape.Text(strings.Join(o.Tags, ", ")))
 	}
 	line.below = append(line.below, commandLines(o, opts)...)
-	if text := describeSurroundings(o); text != "" && (isDue(o) || opts.Verbose) {
+	if text := describeSurroundings(o); text != "" && (o.Status.IsDue() || opts.Verbose) {
 		line.below = append(line.below, text)
 	}
 	if opts.Verbose {
@@ -154,7 +154,7 @@ func resourceRow(r *model.Report, o *model.ResourceReport, opts Options) row {
 	if verb := possibleAction(o); verb != "" {
 		line.below = append(line.below, "action: "+escape.Text(verb))
 	}
-	if path := escape.Text(pathOf(o)); isDue(o) && o.Command == "" && !line.mentions(path) {
+	if path := escape.Text(pathOf(o)); o.Status.IsDue() && o.Command == "" && !line.mentions(path) {
 		line.below = append(line.below, "path: "+path)
 	}
 	if opts.Verbose && o.Attempts > 0 && !isUnresolved(o) && !showsDuration(o, opts) {
@@ -195,7 +195,7 @@ const (
 // it shows the diff of a file, and says so when it leaves a part out. The commands of other
 // types only describe them.
 func commandLines(o *model.ResourceReport, opts Options) []string {
-	if o.Command == o.Name || !opts.Verbose && (o.Type != "exec" && o.Type != runinfo.HookType || !isDue(o)) {
+	if o.Command == o.Name || !opts.Verbose && (o.Type != "exec" && o.Type != runinfo.HookType || !o.Status.IsDue()) {
 		return nil
 	}
 	return labelLines(commandLabel(o), o.Command, opts)

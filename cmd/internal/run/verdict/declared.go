@@ -3,7 +3,8 @@ package verdict
 import (
 	"context"
 	"slices"
-	"sync"
+
+	"golang.org/x/sync/errgroup"
 
 	"github.com/settle-cm/settle/model"
 )
@@ -57,16 +58,15 @@ func (j *Judge) runConcurrently(ctx context.Context, answers []Answer) {
 	if len(instances) < 2 {
 		return
 	}
-	var running sync.WaitGroup
-	slots := make(chan struct{}, maxInstances)
+	var running errgroup.Group
+	running.SetLimit(maxInstances)
 	for _, instance := range instances {
-		slots <- struct{}{}
-		running.Go(func() {
+		running.Go(func() error {
 			j.runUntilFailure(ctx, queues[instance])
-			<-slots
+			return nil
 		})
 	}
-	running.Wait()
+	_ = running.Wait() // a failure is in the check's Answer
 }
 
 // runUntilFailure runs each check of one instance once, without its `tries`. It stops at a failure, because the later checks

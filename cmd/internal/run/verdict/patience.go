@@ -120,12 +120,11 @@ func (j *Judge) retryFailed(ctx context.Context) {
 	}
 }
 
-// Pause sleeps for d. It returns ctx.Err() if ctx is done first.
+// Pause sleeps for d, or until ctx is done. It returns ctx.Err().
 func Pause(ctx context.Context, d time.Duration) error {
 	select {
 	case <-ctx.Done():
-		return ctx.Err()
 	case <-time.After(d):
-		return nil
 	}
+	return ctx.Err()
 }

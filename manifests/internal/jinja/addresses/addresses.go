@@ -5,13 +5,12 @@ package addresses
 import (
 	"math/big"
 	"net/netip"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
 
 	py "github.com/settle-cm/settle/manifests/internal/jinja/python"
+	"github.com/settle-cm/settle/model"
 )
 
 // Filters returns the filters by their short and fully qualified names.
@@ -41,9 +40,7 @@ type address struct {
 
 // shortAddress matches abbreviations that netaddr expands to an address, such as 10.1 and 167772161, and numbers with a
 // leading zero. They are rejected, because they are rarely meant as addresses.
-var shortAddress = sync.OnceValue(func() *regexp.Regexp {
-	return regexp.MustCompile(`^\s*\d+(\.\d+){0,2}\s*(/.*)?$|^(\d+\.)*0\d[\d.]*(/.*)?$|^\s[\d.\s/]+$|^[\d./]+\s+$`)
-})
+var shortAddress = model.Pattern(`^\s*\d+(\.\d+){0,2}\s*(/.*)?$|^(\d+\.)*0\d[\d.]*(/.*)?$|^\s[\d.\s/]+$|^[\d./]+\s+$`)
 
 // readAddress parses v. ok is false if v is not an IP address.
 func readAddress(v py.Value) (a address, ok bool) {

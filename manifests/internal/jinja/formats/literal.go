@@ -1,13 +1,12 @@
 package formats
 
 import (
-	"regexp"
 	"strconv"
 	"strings"
-	"sync"
 	"unicode/utf8"
 
 	py "github.com/settle-cm/settle/manifests/internal/jinja/python"
+	"github.com/settle-cm/settle/model"
 )
 
 // ReadLiteral parses text as a Python list, dict or boolean literal; true, false and null are also accepted inside it. It
@@ -47,9 +46,9 @@ type literalReader struct {
 }
 
 var (
-	literalSpace  = pattern(`^(?:\s|#[^\n]*|\\\n)*`)
-	literalString = pattern(`^[uU]?(?:'''((?s:[^\\]|\\.)*?)'''|"""((?s:[^\\]|\\.)*?)"""|'((?s:[^'\\\n]|\\.)*)'|"((?s:[^"\\\n]|\\.)*)")`)
-	literalNumber = pattern(`^[-+]? *(?:\d[\d_]*\.[\d_]*(?:[eE][-+]?\d+)?|\.\d[\d_]*(?:[eE][-+]?\d+)?|\d[\d_]*[eE][-+]?\d+|(0[xXoObB][[:xdigit:]_]+|[1-9][\d_]*|0+))`)
+	literalSpace  = model.Pattern(`^(?:\s|#[^\n]*|\\\n)*`)
+	literalString = model.Pattern(`^[uU]?(?:'''((?s:[^\\]|\\.)*?)'''|"""((?s:[^\\]|\\.)*?)"""|'((?s:[^'\\\n]|\\.)*)'|"((?s:[^"\\\n]|\\.)*)")`)
+	literalNumber = model.Pattern(`^[-+]? *(?:\d[\d_]*\.[\d_]*(?:[eE][-+]?\d+)?|\.\d[\d_]*(?:[eE][-+]?\d+)?|\d[\d_]*[eE][-+]?\d+|(0[xXoObB][[:xdigit:]_]+|[1-9][\d_]*|0+))`)
 	literalWords  = map[string]py.Value{
 		"True": py.Bool(true), "true": py.Bool(true), "False": py.Bool(false), "false": py.Bool(false), "None": py.None{}, "null": py.None{},
 	}
@@ -175,13 +174,7 @@ func (r *literalReader) number() py.Value {
 	return py.Float(f)
 }
 
-func pattern(text string) func() *regexp.Regexp {
-	return sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(text) })
-}
-
-var escapeSequence = sync.OnceValue(func() *regexp.Regexp {
-	return regexp.MustCompile(`(?s)\\([0-7]{1,3}|x[[:xdigit:]]{2}|u[[:xdigit:]]{4}|U[[:xdigit:]]{8}|.)`)
-})
+var escapeSequence = model.Pattern(`(?s)\\([0-7]{1,3}|x[[:xdigit:]]{2}|u[[:xdigit:]]{4}|U[[:xdigit:]]{8}|.)`)
 
 // Unescape replaces the escape sequences of a Python string. Unknown sequences such as \d are kept.
 func Unescape(s string) string {

@@ -1,23 +1,20 @@
 package formats
 
 import (
-	"regexp"
 	"strconv"
 	"strings"
-	"sync"
 
 	py "github.com/settle-cm/settle/manifests/internal/jinja/python"
+	"github.com/settle-cm/settle/model"
 )
 
 // notString matches the unquoted scalars that PyYAML (YAML 1.1) does not read as strings. The groups match null, true,
 // false, a plain decimal number, and all other types.
-var notString = sync.OnceValue(func() *regexp.Regexp {
-	return regexp.MustCompile(`^(?:(~|null|Null|NULL|)|(yes|Yes|YES|true|True|TRUE|on|On|ON)|(no|No|NO|false|False|FALSE|off|Off|OFF)` +
-		`|([-+]?(?:0|[1-9]\d*|\d+\.\d*(?:[eE][-+]\d+)?))` +
-		`|([-+]?(?:0b[01_]+|0[0-7_]+|[1-9][\d_]*|0x[[:xdigit:]_]+|[1-9][\d_]*(?::[0-5]?\d)+` +
-		`|\d[\d_]*\.[\d_]*(?:[eE][-+]\d+)?|\d[\d_]*(?::[0-5]?\d)+\.[\d_]*|\.(?:inf|Inf|INF))|\.\d[\d_]*(?:[eE][-+]\d+)?|\.(?:nan|NaN|NAN)` +
-		`|\d{4}-\d\d-\d\d|\d{4}-\d\d?-\d\d?(?:[Tt]|[ \t]+)\d\d?:\d\d:\d\d(?:\.\d*)?(?:[ \t]*(?:Z|[-+]\d\d?(?::\d\d)?))?|<<|=))$`)
-})
+var notString = model.Pattern(`^(?:(~|null|Null|NULL|)|(yes|Yes|YES|true|True|TRUE|on|On|ON)|(no|No|NO|false|False|FALSE|off|Off|OFF)` +
+	`|([-+]?(?:0|[1-9]\d*|\d+\.\d*(?:[eE][-+]\d+)?))` +
+	`|([-+]?(?:0b[01_]+|0[0-7_]+|[1-9][\d_]*|0x[[:xdigit:]_]+|[1-9][\d_]*(?::[0-5]?\d)+` +
+	`|\d[\d_]*\.[\d_]*(?:[eE][-+]\d+)?|\d[\d_]*(?::[0-5]?\d)+\.[\d_]*|\.(?:inf|Inf|INF))|\.\d[\d_]*(?:[eE][-+]\d+)?|\.(?:nan|NaN|NAN)` +
+	`|\d{4}-\d\d-\d\d|\d{4}-\d\d?-\d\d?(?:[Tt]|[ \t]+)\d\d?:\d\d:\d\d(?:\.\d*)?(?:[ \t]*(?:Z|[-+]\d\d?(?::\d\d)?))?|<<|=))$`)
 
 // ReadWord parses an unquoted YAML scalar as Ansible does. It returns nil for a date, and for a number that is not plain
 // decimal or exceeds 64 bits.

@@ -3,11 +3,11 @@ package python
 import (
 	"cmp"
 	"math"
-	"regexp"
 	"strconv"
 	"strings"
-	"sync"
 	"unicode/utf8"
+
+	"github.com/settle-cm/settle/model"
 )
 
 // layout is a parsed format specifier of % or str.format.
@@ -18,13 +18,9 @@ type layout struct {
 }
 
 var (
-	percentField = sync.OnceValue(func() *regexp.Regexp {
-		return regexp.MustCompile(`(?s)%(?:\(([^()]*)\))?([-+ 0]*)(\d{0,6})(\.\d{0,3})?(.?)`)
-	})
-	braceField = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`\{\{|\}\}|\{[^{}]*\}|[{}]`) })
-	braceParts = sync.OnceValue(func() *regexp.Regexp {
-		return regexp.MustCompile(`^\{(\w*)(![rs])?(?::(?:(.)?([<>^]))?([-+ ])?(0)?(\d{0,6})(\.\d{1,3})?([sdxXobfeg])?)?\}$`)
-	})
+	percentField = model.Pattern(`(?s)%(?:\(([^()]*)\))?([-+ 0]*)(\d{0,6})(\.\d{0,3})?(.?)`)
+	braceField   = model.Pattern(`\{\{|\}\}|\{[^{}]*\}|[{}]`)
+	braceParts   = model.Pattern(`^\{(\w*)(![rs])?(?::(?:(.)?([<>^]))?([-+ ])?(0)?(\d{0,6})(\.\d{1,3})?([sdxXobfeg])?)?\}$`)
 )
 
 // Percent implements Python's `format % values`.

@@ -12,6 +12,7 @@ import (
 	"unicode/utf8"
 
 	py "github.com/settle-cm/settle/manifests/internal/jinja/python"
+	"github.com/settle-cm/settle/model"
 )
 
 // Regex is a pattern with its flags.
@@ -130,11 +131,9 @@ func mayBeEmpty(re *syntax.Regexp) bool {
 }
 
 var (
-	patternPart = sync.OnceValue(func() *regexp.Regexp {
-		return regexp.MustCompile(`(?s)\\.|\[\^?\]?(?:\\.|[^\]\\])*\]|\{,\d*\}|\$`)
-	})
-	escapePart    = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`(?s)\\.|\[`) })
-	multilineFlag = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^(\(\?[is]+\))*\(\?[is]*m[is]*\)`) })
+	patternPart   = model.Pattern(`(?s)\\.|\[\^?\]?(?:\\.|[^\]\\])*\]|\{,\d*\}|\$`)
+	escapePart    = model.Pattern(`(?s)\\.|\[`)
+	multilineFlag = model.Pattern(`^(\(\?[is]+\))*\(\?[is]*m[is]*\)`)
 )
 
 func (p *program) translate(pattern string) string {
@@ -252,7 +251,7 @@ func find(search [2]*regexp.Regexp, text string, at int) []int {
 	return offsets[2:]
 }
 
-var replacementPart = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`(?s)\\(?:g<\w+>|\d+|.?)`) })
+var replacementPart = model.Pattern(`(?s)\\(?:g<\w+>|\d+|.?)`)
 
 // Replace replaces the first n matches in text. replacement uses Python's syntax.
 func (r Regex) Replace(text, replacement string, n int) string {

@@ -156,7 +156,7 @@ func (r *reader) readInventoryValues() {
 		r.readValues(filepath.Join(dir, "group_vars"), "")
 		r.readValues(filepath.Join(dir, "host_vars"), "")
 	}
-	isTrue := func(text string) bool { truth, _ := ReadTruth(text); return truth || IsTemplate(text) }
+	isTrue := func(text string) bool { truth, _ := ReadTruth(text); return truth || ansiblecfg.IsTemplate(text) }
 	r.LoginBecomes = isTrue(r.Config.Login["ansible_become"].Text) || slices.ContainsFunc(r.Values["ansible_become"], func(v Value) bool { return isTrue(TextOf(v.Node)) })
 	for _, source := range r.ListInventories() {
 		for _, path := range append(ListFiles(source), filepath.Join(source, "hosts.ini")) {

@@ -10,6 +10,7 @@ import (
 
 	"gopkg.in/yaml.v3"
 
+	"github.com/settle-cm/settle/cmd/internal/remote/ansiblecfg"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -34,7 +35,7 @@ func (r *reader) includeTasks(u *Unit, t *Task) []*Task {
 	if rest, ok := strings.CutPrefix(name, "{{ playbook_dir }}/"); ok {
 		name, _ = filepath.Abs(filepath.Join(r.Dir, rest)) // on error, the file is reported as missing
 	}
-	if IsTemplate(name) {
+	if ansiblecfg.IsTemplate(name) {
 		return r.includeChoice(u, t, name)
 	}
 	var places []string

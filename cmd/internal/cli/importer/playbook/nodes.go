@@ -6,6 +6,7 @@ import (
 
 	"gopkg.in/yaml.v3"
 
+	"github.com/settle-cm/settle/cmd/internal/remote/ansiblecfg"
 	"github.com/settle-cm/settle/manifests/parse"
 )
 
@@ -57,15 +58,10 @@ func Texts(n *yaml.Node) (texts []string) {
 	return texts
 }
 
-// IsTemplate reports whether text contains Jinja syntax.
-func IsTemplate(text string) bool {
-	return strings.Contains(text, "{{") || strings.Contains(text, "{%") || strings.Contains(text, "{#")
-}
-
 // ReadTruth parses a boolean as Ansible modules do.
 func ReadTruth(text string) (truth, ok bool) {
 	text = strings.ToLower(text)
-	truth = slices.Contains([]string{"true", "yes", "on", "1", "y", "t"}, text)
+	truth = ansiblecfg.IsTrue(text)
 	return truth, truth || slices.Contains([]string{"false", "no", "off", "0", "n", "f"}, text)
 }
 

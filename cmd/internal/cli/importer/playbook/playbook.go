@@ -179,7 +179,7 @@ func (r *reader) readPlaybook(path string, at model.Pos, outer Context) {
 		}
 		other := Pairs(n)[key].Value
 		name, _, _ := strings.Cut(strings.Replace(other.Value, "{{ playbook_dir }}", ".", 1), " ")
-		if IsTemplate(other.Value) && !isFile(filepath.Join(filepath.Dir(path), name)) {
+		if ansiblecfg.IsTemplate(other.Value) && !isFile(filepath.Join(filepath.Dir(path), name)) {
 			r.refuse(f.Pos(other), "the name of the playbook is computed", "write the path, or import that playbook by itself")
 			continue
 		}
@@ -270,7 +270,7 @@ func (u *Unit) ListVarsFiles() (names []string) {
 	}
 	for _, item := range u.Play.VarsFiles.Content {
 		choices := Texts(parse.Target(item))
-		if at := slices.IndexFunc(choices, func(name string) bool { return IsTemplate(name) || u.FindVarsFile(name) != "" }); choices != nil {
+		if at := slices.IndexFunc(choices, func(name string) bool { return ansiblecfg.IsTemplate(name) || u.FindVarsFile(name) != "" }); choices != nil {
 			names = append(names, choices[max(at, 0)])
 		}
 	}

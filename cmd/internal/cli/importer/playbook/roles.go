@@ -10,6 +10,7 @@ import (
 
 	"gopkg.in/yaml.v3"
 
+	"github.com/settle-cm/settle/cmd/internal/remote/ansiblecfg"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/model"
 )
@@ -160,7 +161,7 @@ func show(n *yaml.Node) string {
 
 // findRole returns the role's directory. If there is none, it reports an error or sets t.Doubt, and returns "".
 func (r *reader) findRole(u *Unit, use roleUse, t *Task) string {
-	if IsTemplate(use.name + use.from) {
+	if ansiblecfg.IsTemplate(use.name + use.from) {
 		t.Doubt = "the name of its role or file is computed: list the roles that it may stand for, each with a when"
 		return ""
 	}
