@@ -3,6 +3,7 @@
 package docs
 
 import (
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -16,7 +17,7 @@ import (
 const planningSettle = `
 settle() {
   for word; do shift; [ "$word" = -q ] || set -- "$@" "$word"; done
-  if [ "$1" = apply ]; then (shift; command settle plan "$@"); fi
+  if [ "$1" = apply ]; then (shift; command settle plan "$@") || return; fi
   command settle "$@"
 }
 `
@@ -24,18 +25,21 @@ settle() {
 func TestFirstExamplesPrintNoNote(t *testing.T) {
 	t.Parallel()
 	remark := regexp.MustCompile(`(?im)^(note|warn|info|erro).*`)
-	for page, wantApplies := range map[string]int{"README.md": 3, "cmd/settle/docs/exec.md": 4} {
-		text, err := os.ReadFile(filepath.Join(top, page))
-		if err != nil {
-			t.Fatal(err)
-		}
-		out := runUnprivileged(t, planningSettle+scriptOfPage(t, string(text)))
-		if found := remark.FindAllString(out, -1); found != nil {
-			t.Errorf("%s prints:\n%s", page, strings.Join(found, "\n"))
-		}
-		if applies := strings.Count(out, " unchanged in "); applies < wantApplies {
-			t.Errorf("%s has only %d applies:\n%s", page, applies, out)
-		}
+	for page, wantApplies := range map[string]int{top + "/README.md": 3, "exec.md": 5, "deploy.md": 7, "provision.md": 2} {
+		t.Run(filepath.Base(page), func(t *testing.T) {
+			t.Parallel()
+			text := readFile(t, ".", page)
+			if _, err := exec.LookPath("/usr/bin/python3"); err != nil && strings.Contains(text, "python3") {
+				t.Skip("no python3 in /usr/bin")
+			}
+			out := runUnprivileged(t, planningSettle+scriptOfPage(t, text))
+			if found := remark.FindAllString(out, -1); found != nil {
+				t.Errorf("the page prints:\n%s", strings.Join(found, "\n"))
+			}
+			if applies := strings.Count(out, " unchanged in "); applies < wantApplies {
+				t.Errorf("the page has only %d applies:\n%s", applies, out)
+			}
+		})
 	}
 }
 
@@ -52,19 +56,22 @@ func scriptOfPage(t *testing.T, page string) string {
 			script.WriteString("mkdir ~/" + scene + "; cd ~/" + scene + "\n")
 		}
 		_, needsRoot := b.mark("server")
+		_, isNotRun := b.mark("not run")
 		switch name, isFile := b.mark("file"); {
-		case needsRoot:
+		case needsRoot, isNotRun:
 		case isFile:
 			script.WriteString("cat >" + name + " <<'END OF FILE'\n" + b.text + "END OF FILE\n")
 		case strings.HasPrefix(b.text, "go run ./cmd/settle"):
 			script.WriteString(strings.TrimPrefix(b.text, "go run ./cmd/"))
+		case b.lang == "sh":
+			script.WriteString(b.text)
 		case b.lang == "console":
 			commands, err := parseConsole(b.text)
 			if err != nil {
 				t.Fatal(err)
 			}
 			for _, c := range commands {
-				script.WriteString(c.command)
+				fmt.Fprintf(&script, "code=0; { %s} || code=$?; test $code = %d\n", c.command, c.exit)
 			}
 		}
 	}
