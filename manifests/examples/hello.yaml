@@ -1,8 +1,21 @@
-# A small manifest: it writes a file, and prints the file when it has changed.
+# Three commands write a greeting, pack it and publish it, all in work/hello beside this file.
+# A second apply runs nothing. Delete work/hello, and all three run again.
 edition: 3
 name: example-hello
 resources:
-  - file:
-      - greeting: {path: work/hello/greeting.txt, content: "hello from ${host.os}\n", parents: true}
   - exec:
-      - show: {command: cat work/hello/greeting.txt, refreshonly: true, subscribe: file#greeting, logoutput: true}
+      - build:
+          provider: shell
+          command: mkdir -p work/hello && echo "$GREETING" >work/hello/index.html
+          creates: work/hello/index.html
+          environment: {GREETING: Hello}
+      - pack:
+          command: tar -cf site.tar index.html
+          cwd: work/hello
+          subscribe: exec#build
+          refreshonly: true
+      - publish:
+          command: cp site.tar published.tar
+          cwd: work/hello
+          subscribe: exec#pack
+          refreshonly: true

@@ -130,13 +130,21 @@ func TestReadmeLeadsToTheIndexAndFewPages(t *testing.T) {
 // The words are counted as wc -w does, with the markup and the comments.
 func TestReadmeIsShortAndBeginsWithCommands(t *testing.T) {
 	text := readFile(t, top, "README.md")
-	if n := len(strings.Fields(text)); n >= 1200 {
-		t.Errorf("the README has %d words, want fewer than 1,200: move a fact to the page that owns it", n)
+	if n := len(strings.Fields(text)); n > 1100 {
+		t.Errorf("the README has %d words, want at most 1,100: move a fact to the page that owns it", n)
 	}
-	beginning, _, _ := strings.Cut(text, "\n## ")
-	for _, want := range []string{"go run ./cmd/settle", "go test -vet=off ./...", "exec:", "creates:", "subscribe:", "refreshonly:", "CI", "`provision`", "--ask-helpers"} {
-		if !strings.Contains(beginning, want) {
-			t.Errorf("the README lacks %q before its first section", want)
+	for end, wanted := range map[string][]string{
+		"\n## ": {"go run ./cmd/settle", "go test -vet=off ./..."},
+		"\n## Servers": {
+			"creates:", "refreshonly:", "subscribe:", "returns:", "cwd:", "path:", "environment:",
+			"provider: posix", "provider: shell", "$ settle plan", "uses: settle-cm/settle", "provision:", "--ask-helpers",
+		},
+	} {
+		beginning, _, _ := strings.Cut(text, end)
+		for _, want := range wanted {
+			if !strings.Contains(beginning, want) {
+				t.Errorf("the README lacks %q before %q", want, end)
+			}
 		}
 	}
 }
