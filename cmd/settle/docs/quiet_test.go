@@ -22,9 +22,19 @@ settle() {
 }
 `
 
+// remark matches a note, a warning or a line of the log.
+var remark = regexp.MustCompile(`(?im)^(note|warn|info|erro).*`)
+
+func TestProvisionExamplePrintsNoNote(t *testing.T) {
+	t.Parallel()
+	out := runUnprivileged(t, planningSettle+"cd manifests/examples/provision; rm -rf work; settle plan --ask-helpers; settle apply; settle apply")
+	if remark.MatchString(out) {
+		t.Errorf("the example prints:\n%s", out)
+	}
+}
+
 func TestFirstExamplesPrintNoNote(t *testing.T) {
 	t.Parallel()
-	remark := regexp.MustCompile(`(?im)^(note|warn|info|erro).*`)
 	for page, wantApplies := range map[string]int{top + "/README.md": 3, "exec.md": 5, "deploy.md": 7, "provision.md": 2} {
 		t.Run(filepath.Base(page), func(t *testing.T) {
 			t.Parallel()
