@@ -44,7 +44,7 @@ func TopicOf(r *model.Report) string {
 	case slices.ContainsFunc(r.Problems, func(p model.Problem) bool { return strings.HasSuffix(p.File, ".age") }):
 		return "secrets"
 	case len(r.Problems) > 0, r.ExitCode == Denied, r.Summary.Count[model.Failed] > 0 && r.Manifest != "":
-		return "troubleshooting"
+		return "troubleshooting#messages"
 	}
 	return ""
 }

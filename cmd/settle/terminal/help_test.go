@@ -8,7 +8,7 @@ func TestHelpOnATerminal(t *testing.T) {
 	for _, step := range []struct{ typed, shown string }{
 		{`PAGER='sed "s/^/paged /;q"' settle help concepts`, "paged # Concepts"},
 		{`PAGER=missing settle help --search TrustedUserCAKeys`, "logins-reference#the-last-admin"},
-		{`echo '- fiel: []' | settle validate -`, "More: settle help troubleshooting"},
+		{`echo '- fiel: []' | settle validate -`, "More: settle help troubleshooting#messages"},
 		{`clear; echo '{checks: {a: {command: "false", patience: 0}}, resources: []}' >m.yaml; settle apply m.yaml`, "More: settle help checks"},
 		{`clear; SETTLE_SSH=false settle apply m.yaml --ssh web1`, "More: settle help ssh"},
 	} {

@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-// describedGroups is how many index groups Overview shows with summaries: getting started, and the main guides.
-const describedGroups = 2
+// describedGroups is how many index groups Overview shows with summaries: getting started, the main guides, and daily use.
+const describedGroups = 3
 
 // Index lists each topic with its summary.
 func (m *Manual) Index() string {

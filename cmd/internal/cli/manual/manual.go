@@ -84,7 +84,7 @@ func (m *Manual) ListTopics() (topics []Topic) {
 }
 
 // Show formats a page, or one section for TOPIC#SECTION. For a resource type without its own page, it shows the type's
-// section of properties.md.
+// section of properties.md. A section of reference.md, such as exit-codes, needs no page name either.
 func (m *Manual) Show(topic string) (string, error) {
 	name, section, _ := strings.Cut(strings.ToLower(topic), "#")
 	name, section = m.follow(strings.TrimSuffix(name, ".md"), section)
@@ -92,6 +92,9 @@ func (m *Manual) Show(topic string) (string, error) {
 	switch {
 	case len(blocks) == 0:
 		blocks = selectSection(parse(m.read("properties")), name)
+		if len(blocks) == 0 {
+			blocks = selectSection(parse(m.read("reference")), name)
+		}
 	case section != "":
 		blocks = selectSection(blocks, section)
 		if len(blocks) == 0 {
