@@ -180,6 +180,7 @@ func hasHome(dir string) bool {
 func (p *Payload) Check(ctx context.Context) (model.Problems, *exit.Refusal) {
 	var problems model.Problems
 	shared := map[string]*inspection{}
+	ahead := preloader{payload: p, shared: shared}
 	for i := range p.selected {
 		h := &p.selected[i]
 		if h.Stopped != nil && !h.IsSpared {
@@ -189,10 +190,11 @@ func (p *Payload) Check(ctx context.Context) (model.Problems, *exit.Refusal) {
 		if p.checked[h.Name] = shared[key()]; p.checked[h.Name] != nil {
 			continue
 		}
-		found, refused := p.check(ctx, h)
+		found, refused := p.check(ctx, h, ahead.take(ctx, i))
 		if refused != nil {
 			return nil, refused
 		}
+		ahead.last = found
 		if p.checked[h.Name] = found; !found.isOwn {
 			shared[key()] = found
 		}
@@ -219,10 +221,13 @@ func digestFiles(files []manifests.ValueFile) (key string) {
 	return key
 }
 
-func (p *Payload) check(ctx context.Context, h *hosts.Host) (*inspection, *exit.Refusal) {
-	found, err := p.inspector.inspect(ctx, h, nil, p.inspector.peers.keys)
-	if err != nil {
-		return nil, exit.Refuse(exit.Invalid, "load %s: %w", p.Path, err)
+// check packs the files of one host. It first loads the manifest for that host, unless found has that load.
+func (p *Payload) check(ctx context.Context, h *hosts.Host, found *inspection) (*inspection, *exit.Refusal) {
+	if found == nil {
+		var err error
+		if found, err = p.inspector.inspect(ctx, h, nil, p.inspector.peers.keys); err != nil {
+			return nil, exit.Refuse(exit.Invalid, "load %s: %w", p.Path, err)
+		}
 	}
 	if p.IsLocal {
 		return found, nil
