@@ -26,6 +26,7 @@ type preloader struct {
 // take returns the load for selected host n, or nil if the caller has to load the manifest.
 func (l *preloader) take(ctx context.Context, n int) *inspection {
 	if !l.isSafe() {
+		l.loads.Clear()
 		return nil
 	}
 	name, peers := l.payload.selected[n].Name, l.payload.inspector.peers
@@ -48,7 +49,7 @@ func (l *preloader) take(ctx context.Context, n int) *inspection {
 // otherwise also select the variables of an Ansible inventory, or withhold the files of a helper.
 func (l *preloader) isSafe() bool {
 	isSmall := l.last != nil && l.last.Manifest != nil && len(l.last.Manifest.Resources) <= maxPreloadedResources
-	return isSmall && !l.payload.inspector.selectsVariables() && len(l.payload.guarded) == 0
+	return isSmall && !l.payload.inspector.selectsVariables() && !l.last.MayDelegate()
 }
 
 // listNext returns selected host n, and the hosts just after it that will probably need a load of their own.
