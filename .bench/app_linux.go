@@ -3,7 +3,9 @@ package main
 import (
 	"context"
 	"errors"
+	"fmt"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strings"
 )
@@ -54,6 +56,9 @@ func (s *server) resetApp() error {
 			err = errors.Join(readErr, s.write(filepath.Base(paths[i]), string(text)))
 		}
 	}
+	if err == nil && s.tool.name == released {
+		err = s.writeReleasedApp()
+	}
 	if err == nil { // remove the health checks, which the other tools do not run
 		err = s.shell("sed -i '/^checks:/,/^resources:/{/^resources:/!d}' /share/settle.yaml")
 	}
@@ -71,6 +76,20 @@ func (s *server) resetApp() error {
 	}
 	// Start sysinit.target now. Otherwise the first service would start it, and empty /tmp while Mitogen is running.
 	return s.shell("systemctl start sysinit.target && DEBIAN_FRONTEND=noninteractive " + install + needs + " && sh /share/prepare.sh")
+}
+
+// writeReleasedApp replaces the example by the last release's version, because today's may use keys that the release lacks.
+func (s *server) writeReleasedApp() error {
+	git := exec.CommandContext(context.Background(), "sh", "-c", `. .ci/release && git archive "$release:manifests/examples/app"`)
+	git.Dir = s.lab.root
+	archive, err := git.Output()
+	if err != nil {
+		return fmt.Errorf("read the example of the last release: %w", err)
+	}
+	if err := s.write("example.tar", string(archive)); err != nil {
+		return err
+	}
+	return s.shell("tar -xf /share/example.tar -C /share")
 }
 
 // convergeApp sets up the server with its tool if necessary, and verifies the result.

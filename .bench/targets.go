@@ -30,10 +30,10 @@ var targets = []target{
 	{name: "guides", what: "converged, in percent of the first run", limit: 1, value: func(rs results) float64 {
 		return 100 * rs.median("guides", 0, settled, wall) / rs.median("guides", 0, firstRun, wall)
 	}},
-	against("guides", settled, released, 0.6),     // set to 1 once a release meets this target
-	against("guides-ssh", settled, released, 0.7), // set to 1 once a release meets this target
+	against("guides", settled, released, 1),
+	against("guides-ssh", settled, released, 1),
 	againstRelease("guides-validate", 1, "one host", 1),
-	againstRelease("guides-validate", 5, "five hosts", 1),
+	againstRelease("guides-validate", 5, "five hosts", 0.6), // set to 1 after the release of 0.9.0
 	most("guides-check", 0, "seconds", wall, 1),
 	against("library", settled, oneOfEach, 2.5),
 	against("ssh", settled, sshLogins, 1.3),
@@ -47,9 +47,14 @@ var targets = []target{
 	against("sources", settled, turborepo, 0.5),
 	against("sources-fresh", settled, oneCommand, 1.2),
 	against("run", settled, inC, 1.3),
+	against("single", settled, "go-task", 1),
+	against("inputs", settled, "go-task", 1),
+	against("chain", settled, "go-task", 1),
+	against("sleep", settled, "go-task", 1),
+	against("converged", settled, inGo, 1.7),
 	most("converged", 10_000, "10,000 commands, seconds", wall, 1),
 	most("converged", 10_000, "10,000 commands, MB", rss, 100),
-	against("start", settled, released, 0.7), // set to 1 once a release meets this target
+	against("start", settled, released, 1),
 }
 
 // hasTarget reports whether a case is timed by default.
