@@ -257,7 +257,9 @@ def list_uploads() -> set[str]:
 
 def read_log(unit: Unit, since: float) -> str:
     run("journalctl", "--sync")  # without it, the last lines may be missing
-    return run("journalctl", "--quiet", "--output=cat", f"--lines={LOG_LINES}", f"--since=@{since:.6f}", f"--unit={unit.name}.service").stdout
+    # Together with --since, the option --lines of systemd 252 selects the first lines.
+    log = run("journalctl", "--quiet", "--output=cat", f"--since=@{since:.6f}", f"--unit={unit.name}.service").stdout
+    return "".join(log.splitlines(keepends=True)[-LOG_LINES:])
 
 
 def main() -> None:
