@@ -122,7 +122,7 @@ class Application:
         """Returns the flag, if it exists. After a change of a port, its name has the previous ports."""
         return list(self.runtime.glob("serving-*"))
 
-    def start_spare(self, link: str, health: Health) -> str:
+    def start_spare(self, link: str, health: Health, job_mode: str = "replace") -> str:
         """Runs the version that a link points to as the spare, and returns its fault, or ""."""
         version = (self.base / link).readlink()
         spare_link = self.base / "spare"
@@ -130,7 +130,7 @@ class Application:
             return ""  # it still runs after its trial
         spare_link.unlink(missing_ok=True)
         spare_link.symlink_to(version)
-        run("systemctl", "restart", self.spare.name + ".service")
+        run("systemctl", "restart", f"--job-mode={job_mode}", self.spare.name + ".service")
         return health.wait(self.spare)
 
     def try_version(self) -> None:
@@ -158,7 +158,8 @@ class Application:
         if job != "restart":  # systemd also runs ExecStop after the program has ended by itself
             return
         if not self.list_flags():
-            fault = self.start_spare("version", self.read_deployed_health())
+            # A unit under After= may be restarting too. Its job waits for this ExecStop, so the spare must not wait for that job.
+            fault = self.start_spare("version", self.read_deployed_health(), "ignore-dependencies")
             if fault:
                 self.spare.stop()
                 print(f"restarting without a spare: {fault}; see journalctl -u {self.spare.name}")
