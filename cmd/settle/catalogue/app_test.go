@@ -64,7 +64,7 @@ func (w web) sharePaths(t *testing.T) {
 ln -s example /srv/git/notes-db/.env
 commit /srv/git/notes-db; settle apply --strict; rm /var/lib/app-notes-db/storage/deleted`, 0)
 
-	w.declare(t, notes+"shared: [storage], shared_files: [db.sqlite3, .env], migrate: echo rows >>db.sqlite3}]")
+	w.declare(t, notes+"shared: [storage/], shared_files: [db.sqlite3, .env], migrate: echo rows >>db.sqlite3}]")
 	w.expect(t, commitAll+`install -D /dev/null /srv/git/notes-db/storage/invoices/2027/.keep; commit /srv/git/notes-db
 settle apply --strict; cd /var/lib/app-notes-db; cat db.sqlite3 .env; find storage`, 0,
 		"rows\nseed\n", "storage/invoices/2027\n", "!storage/deleted")

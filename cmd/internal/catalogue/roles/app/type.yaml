@@ -86,7 +86,7 @@ vars:
     type: list
     default: []
     verbatim: true
-    pattern: &relative '^\.?[\w-][\w .-]*(/\.?[\w-][\w .-]*)*$'
+    pattern: '^\.?[\w-][\w .-]*(/\.?[\w-][\w .-]*)*/?$'
     description: |
       the directories of the repository to which the program writes, such as media. The rest of the code is read-only
 
@@ -96,7 +96,7 @@ vars:
     type: list
     default: []
     verbatim: true
-    pattern: *relative
+    pattern: '^\.?[\w-][\w .-]*(/\.?[\w-][\w .-]*)*$'
     description: like shared, for files such as db.sqlite3. If the commit lacks the file, the program can create it
   cwd:
     type: string
@@ -197,7 +197,7 @@ check:
     message: build, migrate, shared and shared_files need code
   - that: var.build_environment == nil || var.build != nil
     message: build_environment needs build
-  - that: 'none(var.shared_files, # in var.shared)'
+  - that: 'none(var.shared, trimSuffix(#, "/") in var.shared_files)'
     message: a path is either under shared or under shared_files
   - that: 'var.code == nil || count([var.code?.url, var.code?.file, var.code?.archive], (# ?? "") != "") == 1'
     message: code needs exactly one of url (a git repository), file (an artifact in the project) and archive (the URL of an artifact)
@@ -379,7 +379,7 @@ resources:
           build: ${var.build ?? nil}
           build_environment: ${var.build_environment ?? nil}
           migrate: ${var.migrate ?? nil}
-          shared: ${var.shared}
+          shared: '${map(var.shared, trimSuffix(#, "/"))}'
           shared_files: '${len(var.shared_files) > 0 ? var.shared_files : nil}'
           trial: '${var.spare_port == nil ? nil : ["/usr/local/lib/settle-app-spare", "try", var.name]}'
           trial_needs: '${var.spare_port == nil ? nil : concat(var.restart_on, var.writable)}'
