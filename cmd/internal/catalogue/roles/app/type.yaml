@@ -307,7 +307,14 @@ resources:
       - app-check: {when: var.port != nil, path: /usr/local/lib/settle-check-app, source: listens.sh, mode: "0755"}
       - program-check: {when: var.command != nil, path: /usr/local/lib/settle-check-program, source: check.sh, mode: "0755"}
       - settle-app: {path: /usr/local/sbin/settle-app, source: settle-app.sh, mode: "0755"}
-      - app-environment: {when: var.code == nil, path: "/etc/default/app-${var.name}", jinja: environment.j2, mode: "0600"}
+      - app-environment:
+          when: var.code == nil
+          path: /etc/default/app-${var.name}
+          jinja: environment.j2
+          mode: "0600"
+          # A worker keeps its environment and command if the new version of the code in its cwd is rejected.
+          require: &version_in_cwd >-
+            ${var.cwd matches "^/opt/settle-app/[^/]+/current(/|$)" ? ["app_version#" + split(var.cwd, "/")[3]] : []}
   - file:
       - defaults: {when: var.spare_port != nil, mode: "0644", before: "app_version#${var.name}"}
       - spare-program: {path: /usr/local/lib/settle-app-spare, source: spare.py, mode: "0755"}
@@ -401,6 +408,7 @@ resources:
           path: /etc/systemd/system/app-${var.name}.service
           jinja: service.j2
           mode: "0644"
+          require: *version_in_cwd
   - service:
       - program:
           when: var.command != nil
