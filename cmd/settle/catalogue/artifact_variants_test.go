@@ -58,7 +58,8 @@ func (p project) missArtifact(t *testing.T) {
 	p.expect(t, "settle apply --strict --detailed-exitcode", 0)
 
 	declare("checksum: 'sha256:"+first+"'", "")
-	p.expect(t, apply, 1, "dist/web.tar.gz has the checksum sha256:"+second+", but the manifest declares sha256:"+first)
+	p.expect(t, apply, 1, "dist/web.tar.gz has the checksum sha256:"+second+", but the manifest declares sha256:"+first, "move the file away")
+	p.expect(t, "sed s/"+first+"/"+strings.Repeat("0", 64)+"/ settle.yaml >other.yaml; settle plan other.yaml", 1, "get the declared build")
 	p.expect(t, "rm -r dist; "+apply, 0, "\nfirst\n", "!warning", "!with a migration")
 	declare("checksum: 'sha256:"+strings.Repeat("0", 64)+"'", "")
 	p.expect(t, apply, 1, "dist/web.tar.gz is missing, and this host keeps no build of artifact 0000000")

@@ -53,16 +53,11 @@ def describe_missing() -> str:
 
 
 def identify() -> str:
-    """Returns the SHA-256 of the declared artifact, or "" if neither the file nor a checksum is there."""
-    declared = read_checksum()
+    """Returns the SHA-256 of the project's file. Without such a file, returns the declared checksum, or ""."""
     if read_property("download") or is_missing():
-        return declared
+        return read_checksum()
     with open_file() as file:
-        found = compute_checksum(file)
-    if declared and found != declared:
-        raise Failure(f"{read_source()} has the checksum sha256:{found}, but the manifest declares sha256:{declared}; "
-                      "get the declared build, or correct checksum")
-    return found
+        return compute_checksum(file)
 
 
 def open_file() -> BinaryIO:

@@ -160,8 +160,10 @@ def choose_artifact(running: Version | None, settings: Settings, system: str) ->
     checksum = os.environ.get("SETTLE_CHOSEN", "")
     if not checksum and running and "SETTLE_SECOND_LOOK" in os.environ:  # a build during the run is work for the next one
         checksum = running.commit
-    checksum = checksum or artifact.identify()
     wanted = Version(settings, checksum, [], system, artifact.read_name(), int(read_property("strip") or 0))
+    if not checksum:
+        wanted.commit = artifact.identify()
+        verify_checksum(wanted)
     is_archive = wanted.is_built() or artifact.has_archive_content()  # a kept build shows it even without the file
     wanted.is_whole = artifact.has_java_name() or not is_archive
     if not artifact.is_missing():
@@ -174,6 +176,17 @@ def choose_artifact(running: Version | None, settings: Settings, system: str) ->
         raise Failure(f"{artifact.describe_missing()}, and this host keeps no build of {wanted.describe()} with these settings; "
                       "get the file, or correct its path")
     return wanted
+
+
+def verify_checksum(found: Version) -> None:
+    declared = replace(found, commit=artifact.read_checksum(), is_whole=artifact.has_java_name())
+    if declared.commit in ("", found.commit):
+        return
+    advice = "get the declared build"
+    if declared.is_built() or replace(declared, is_whole=True).is_built():
+        advice = "move the file away to deploy the declared build, which this host keeps"
+    raise Failure(f"{artifact.read_source()} has the checksum sha256:{found.commit}, but the manifest declares sha256:{declared.commit}; "
+                  f"{advice}, or correct checksum")
 
 
 def choose_commit(running: Version | None) -> tuple[str, bool]:
