@@ -1,9 +1,11 @@
 #!/bin/bash
 # Runs one command with the user, directory, variables and sandbox of an application. It reads them from the
 # application's unit and running version, so one copy serves all applications of the host.
+# With --releases, it lists the builds that the type app_version keeps.
 set -euo pipefail
 
-USAGE='usage: settle-app APPLICATION COMMAND [ARGUMENT...]'
+USAGE='usage: settle-app APPLICATION COMMAND [ARGUMENT...]
+       settle-app APPLICATION --releases'
 # These settings describe the service's own process, and do not suit another command.
 SERVICE_ONLY='^(Exec(Start|Stop|Reload|Condition)|Type|Restart|Standard|Syslog|Watchdog|Notify|PIDFile|RemainAfterExit|RuntimeMaxSec|SuccessExitStatus)'
 # These settings can contain a secret, so they must not be on a command line.
@@ -45,6 +47,37 @@ find_directory() {
   echo "$(readlink "$version/code")/$(python3 -Ic 'import json, sys; print(json.load(sys.stdin)["settings"]["cwd"])' <"$version/settings.json")"
 }
 
+# Prints the commit or checksum of a build, and its source. A build of settle 0.8 may have only the 12 digits in its name.
+read_release() {
+  cat "$1/release" 2>/dev/null && return
+  local short=${1##*/} full
+  short=${short%-*}
+  full=$(grep -ohsE "${short}[0-9a-f]{28,}" "$version/settings.json" "$1/code/.git/HEAD" | head -n 1) || true
+  ((${#full} != 64)) || full=sha256:$full
+  echo "${full:-$short} unknown"
+}
+
+read_status() {
+  if [[ $1/code -ef $version/code ]]; then
+    echo running
+  elif [[ ! -e $1/used ]]; then
+    echo unused
+  elif [[ $(stat -c %Y "$1/used") == 0 ]]; then
+    echo undone
+  else
+    echo kept
+  fi
+}
+
+# Prints a line for each build, the newest first.
+list_releases() {
+  local stamps=("/opt/settle-app/$name"/commits/*/built) stamp
+  [[ -e ${stamps[0]} ]] || fail 69 "this host has no build of $name; only an application with code has releases"
+  stat -c '%.Y %n' "${stamps[@]}" | sort -rn | while read -r _ stamp; do
+    printf '%-7s %s %s\n' "$(read_status "${stamp%/*}")" "$(date -ur "$stamp" +%FT%TZ)" "$(read_release "${stamp%/*}")"
+  done
+}
+
 if [[ ${1-} == -h || ${1-} == --help ]]; then
   echo "$USAGE"
   exit
@@ -54,6 +87,11 @@ fi
 name=$1
 version=/opt/settle-app/$name/version
 shift
+if [[ $1 == --releases ]]; then
+  (($# == 1)) || fail 64 "$USAGE"
+  list_releases
+  exit
+fi
 
 settings=$(list_settings)
 if [[ -z $settings ]]; then

@@ -12,7 +12,7 @@ description: |
   The unit is app-NAME.service, and its output goes to the journal. The program can write only to /var/lib/app-NAME,
   which is its HOME, to a /tmp of its own, and to the paths under writable. It cannot use sudo or sendmail.
   "sudo settle-app NAME COMMAND" runs a command with the user, directory, variables and sandbox of the program.
-  An application without command has no sandbox.
+  An application without command has no sandbox. "sudo settle-app NAME --releases" lists the kept builds.
 
   Undo and pruning keep the data in /var/lib/app-NAME. A renamed application starts with an empty directory,
   unless you move the data first: see "settle help application".
@@ -48,7 +48,7 @@ vars:
       The SHA-256 of an artifact counts as its commit. See "settle help artifacts".
 
       Every user can read the code, which is below /opt/settle-app/NAME. The last five builds, with the running one,
-      are kept there for an undo.
+      are kept there for an undo. An undone build is the first to be removed.
   build:
     type: string
     verbatim: true

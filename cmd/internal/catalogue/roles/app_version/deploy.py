@@ -1,6 +1,7 @@
 """Fetches, builds, migrates and tries a version, and switches to it."""
 from __future__ import annotations
 
+import os
 import re
 import shlex
 import shutil
@@ -11,7 +12,7 @@ from pathlib import Path
 import artifact
 from account import hand_over, is_of_user, run_as_user
 from common import BASE, DATA, DOWNLOADS, IS_UNDOING, Failure, read_property
-from remote import fetch
+from remote import fetch, read_origin
 from version import Version
 
 KEPT_BUILDS = 5  # with the running one
@@ -24,26 +25,38 @@ trap 'exit 0' TERM
 """
 
 
-def prepare(version: Version) -> Path:
+def prepare(version: Version, running: Version | None) -> Path:
     """Does all that comes before the switch, and returns the directory of the version."""
     (BASE / "versions").mkdir(parents=True, exist_ok=True)
     for home in BASE.glob("commits/*"):
         if home != version.locate() and not (home / "used").exists():
             remove_commit(home)
+    if running:
+        record_release(running)  # the roles of settle 0.8 stored a full checksum only while the version ran
     if version.needs_user() or not version.settings.command:
         DATA.mkdir(exist_ok=True)
         DATA.chmod(0o750)
         hand_over(DATA)  # as systemd does at the start of the program
     if not version.is_built():
         build(version)
+    record_release(version, read_declared_source())
     if version.needs_migration():
         migrate(version)
     if not (version.locate() / "used").exists():
         run_as_user("chmod", "chmod -R a-w .", version.locate() / "code", {})
     directory = write_version(version)
     run_trial(version)
+    if IS_UNDOING and running and running.is_built():
+        mark_undone(running)
     (version.locate() / "used").touch()  # only now, so that rejected builds do not displace the kept ones
     return directory
+
+
+def mark_undone(version: Version) -> None:
+    """Makes a build the oldest, so that the next build displaces it, and no good build."""
+    used = version.locate() / "used"
+    used.touch()
+    os.utime(used, (0, 0))
 
 
 def build(version: Version) -> None:
@@ -66,6 +79,22 @@ def build(version: Version) -> None:
     if settings.build and settings.build_environment is None and settings.environment:
         print("\n@note=build got all of environment, and every user can read what it has written: "
               "set build_environment, and change each secret that a build has stored, because former builds stay readable")
+
+
+def read_declared_source() -> str:
+    if IS_UNDOING:  # the properties may be those of the undone version
+        return ""
+    if read_property("url"):
+        return f"{read_property('url')} {read_property('ref')}"
+    return read_property("download_name") or artifact.read_source()
+
+
+def record_release(version: Version, source: str = "") -> None:
+    """Stores the line that "settle-app NAME --releases" shows for a build, unless the build has one."""
+    path = version.locate() / "release"
+    if version.is_built() and not path.exists():
+        source = source or version.artifact or read_origin(version.locate() / "code")
+        write_file(path, f"{'sha256:' if version.artifact else ''}{version.commit} {source}\n", 0o600)
 
 
 def link_shared(version: Version) -> None:

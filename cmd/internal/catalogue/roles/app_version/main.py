@@ -1,7 +1,7 @@
 #!/usr/bin/python3 -BS
 """Answers settle's verbs get, set and remove for the version of an application. /opt/settle-app/NAME has:
 
-    commits/ID/code     a commit or an artifact, built once. Beside it are the stamps built and used
+    commits/ID/code     a commit or an artifact, built once. Beside it are the stamps built and used, and the file release
     migrated/ID         the stamp of a commit's migration
     versions/RANDOM     start, environment, settings.json, and the link code
     version             the link to the running version, which is the only thing that a switch changes
@@ -236,7 +236,7 @@ def deploy() -> None:
         if chosen.startswith(ONLY_START):
             subprocess.run(["systemctl", "start", UNIT], check=True)
             raise Failure(f"{chosen.removeprefix(ONLY_START)}; {UNIT} was started")
-        directory = prepare(choose(running))
+        directory = prepare(choose(running), running)
     except (Failure, OSError, subprocess.CalledProcessError) as failure:
         print("\n@unchanged=")
         remains = f"; {running.describe()} remains the running version" if running else ""
