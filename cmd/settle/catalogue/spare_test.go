@@ -104,7 +104,7 @@ func (s spareHost) releaseBadly(t *testing.T) {
 	t.Helper()
 	const rejected = "the new version has failed on the spare port"
 	s.underTraffic(t, func() {
-		s.expect(t, spareTools+"build crashing; settle apply", 1, rejected, "no module named payments", "is now held", "!restarted")
+		s.expect(t, spareTools+"build short-lived; settle apply", 1, rejected, "no module named payments", "is now held", "!restarted")
 		s.expect(t, "settle apply", 1, "held: app_version#shop", "!no module named payments")
 		t.Log("a release also gets its trial if the running version lacks the new health path")
 		s.expect(t, spareTools+`build broken; sed -i.old 's|health: .*|health: /up\n          patience: 8s|' settle.yaml; settle apply`, 1,

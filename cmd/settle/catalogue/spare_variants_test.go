@@ -30,6 +30,10 @@ func TestSpareVariants(t *testing.T) {
 		{"urgent fix", s.fixBrokenVersion},
 		{"new files", s.releaseWithFiles},
 		{"ports", s.changePorts},
+		{"worker", s.rejectWorkerEnvironment},
+		{"password", s.rotatePassword},
+		{"restart with a database", s.restartWithDatabase},
+		{"slow start without a spare", s.crashWithoutSpare},
 	})
 }
 
@@ -147,4 +151,49 @@ func (s spareHost) changePorts(t *testing.T) {
 	}
 	s.expect(t, "ls /etc/nginx/snippets", 0, "spare-8001.conf", "!spare-8000.conf", "!spare-8100.conf")
 	s.underTraffic(t, func() { s.expect(t, "systemctl restart app-shop", 0) }, "v4")
+}
+
+// declareShop replaces the manifest. The application has the further properties, and follows the resources.
+func (s spareHost) declareShop(t *testing.T, properties string, resources ...string) {
+	t.Helper()
+	s.declare(t, append(resources, "app: [shop: {code: {file: dist/shop}, command: ./shop, port: 8000, patience: 15s, "+properties+"}]")...)
+}
+
+func (s spareHost) rejectWorkerEnvironment(t *testing.T) {
+	t.Helper()
+	s.declareShop(t, "spare_port: 8100",
+		"app: [worker: {command: 'echo first; sleep infinity', cwd: /opt/settle-app/shop/current, environment: {TEXT: first}}]")
+	s.expect(t, "settle apply", 0)
+	s.expect(t, spareTools+"build crashing; sed -i s/first/second/g settle.yaml; settle apply", 1, "failed on the spare port")
+	s.expect(t, "cat /etc/default/app-worker /etc/systemd/system/app-worker.service", 0, "first", "!second")
+}
+
+// rotatePassword breaks the running version in the middle of a run, as a new password of its database does.
+func (s spareHost) rotatePassword(t *testing.T) {
+	t.Helper()
+	s.declareShop(t, "spare_port: 8100, environment: {PASSWORD: first}", "file: [/etc/shop.password: {content: first, mode: '0644'}]")
+	s.expect(t, spareTools+"build v5; settle apply", 0)
+	s.expect(t, spareTools+"build crashing; sed -i s/first/second/g settle.yaml; settle apply", 1,
+		"failed on the spare port", "answers passes again", "!not tried")
+	s.expectOnlyMain(t, "v5")
+	s.expect(t, spareTools+"build v6; settle apply", 0, "!not tried")
+	s.expectOnlyMain(t, "v6")
+}
+
+func (s spareHost) restartWithDatabase(t *testing.T) {
+	t.Helper()
+	s.expect(t, `cd /run/systemd/system; printf '[Service]\nExecStart=/bin/sleep infinity\n' >database.service
+for unit in app-shop app-shop.spare; do
+  printf '[Unit]\nWants=database.service\nAfter=database.service\n' | install -Dm 644 /dev/stdin $unit.service.d/database.conf
+done
+systemctl daemon-reload; systemctl start database; timeout 100 systemctl restart app-shop database`, 0)
+	s.expectOnlyMain(t, "v6")
+}
+
+func (s spareHost) crashWithoutSpare(t *testing.T) {
+	t.Helper()
+	s.declareShop(t, "")
+	s.expect(t, "settle apply", 0)
+	s.expect(t, spareTools+"build short-lived; settle apply", 1, "check:app#shop/runs", "now held: app_version#shop")
+	s.expectOnlyMain(t, "v6")
 }

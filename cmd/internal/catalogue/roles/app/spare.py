@@ -27,6 +27,7 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any
 
+ROOT = Path("/")  # a test sets another directory
 STEADY_SECONDS = 5  # as in the check "runs"
 REQUEST_SECONDS = 10  # as in the check "answers"
 IDLE_SECONDS = 30  # how long a spare without the flag waits for the restart
@@ -75,7 +76,7 @@ class Health:
             return f"{url} does not answer: {getattr(error, 'reason', error)}"
         if status not in (self.statuses or range(200, 300)):
             return f"{url} answers with status {status}"
-        return run("/usr/local/lib/settle-check-app", unit.name, str(unit.port)).stdout.strip()  # another program may have answered
+        return run(str(ROOT / "usr/local/lib/settle-check-app"), unit.name, str(unit.port)).stdout.strip()  # another program may have answered
 
     def wait(self, unit: Unit) -> str:
         """Waits until the unit passes, and returns "". Returns the fault if the program or the patience ends first."""
@@ -99,8 +100,8 @@ class Application:
         self.spare = Unit(f"app-{name}.spare", settings["spare_port"])
         self.new_health = parse_health(settings)
         self.drain_timeout: float = settings["drain_timeout"]
-        self.base = Path("/opt/settle-app", name)
-        self.runtime = Path("/run", self.spare.name)
+        self.base = ROOT / "opt/settle-app" / name
+        self.runtime = ROOT / "run" / self.spare.name
 
     def read_deployed_health(self) -> Health:
         """Returns the health check of the deployed version.
@@ -133,18 +134,24 @@ class Application:
         run("systemctl", "restart", f"--job-mode={job_mode}", self.spare.name + ".service")
         return health.wait(self.spare)
 
-    def try_version(self) -> None:
-        """Leaves a working spare running for the restart. While the application is broken, any version may be deployed."""
+    def find_earlier_fault(self) -> str:
+        """Returns the fault of the running version, unless the check "runs" got an answer earlier in this run of settle."""
+        run_id = os.environ.get("SETTLE_RUN_ID", "").rpartition(" ")[2].partition("/")[0]
+        if run_id and (ROOT / f"run/{self.main.name}.answered/run-{run_id}").exists():
+            return ""
         # The release may bring a new health path, so a 404 of the running version is no fault.
-        fault = replace(self.new_health, statuses=list(range(200, 500))).find_fault(self.main)
+        return replace(self.new_health, statuses=list(range(200, 500))).find_fault(self.main)
+
+    def try_version(self) -> None:
+        """Leaves a working spare running for the restart. If the application was broken before the run, any version may be deployed."""
+        fault = self.find_earlier_fault()
         if fault or self.list_flags():
             print(f"@note=the new version was not tried on the spare port, because {fault or 'the spare has the requests'}")
             return
         since = time.time()
-        steady = time.monotonic() + STEADY_SECONDS
         fault = self.start_spare("next", self.new_health)
         if not fault:
-            time.sleep(max(0, steady - time.monotonic()))
+            time.sleep(STEADY_SECONDS)
             fault = self.new_health.wait(self.spare)
         if fault:
             print(read_log(self.spare, since), end="")
@@ -212,7 +219,7 @@ class Application:
 
 
 def read_settings(file: str) -> dict[str, Any]:
-    return json.loads(Path("/etc/settle-app", file).read_text(encoding="utf-8"))
+    return json.loads((ROOT / "etc/settle-app" / file).read_text(encoding="utf-8"))
 
 
 def parse_health(settings: dict[str, Any]) -> Health:

@@ -6,7 +6,8 @@ description: |
   command. It is fetched, built and migrated in a directory of its own, and only then one switch makes it the running one.
   With spare_port, a release drops no request. Without code, name the resources that bring the code in restart_on.
 
-  settle undoes a run after which the program no longer answers, or does not run for five seconds.
+  settle undoes a run after which the program no longer answers, or does not run for five seconds. With port,
+  they count from its first answer.
   systemd starts the program again when it ends, and "settle check" reports a recent crash.
 
   The unit is app-NAME.service, and its output goes to the journal. The program can write only to /var/lib/app-NAME,
@@ -242,7 +243,8 @@ outputs:
 checks:
   runs:
     when: var.command != nil
-    command: [/usr/local/lib/settle-check-program, runs, "app-${var.name}"]
+    command: [/usr/local/lib/settle-check-program, runs, "app-${var.name}", "${var.port ?? 0}", '${var.health ?? "/"}', '${var.patience ?? "30s"}']
+    patience: '${var.port == nil ? nil : var.patience ?? "30s"}'
     covers: all
   answers:
     when: var.port != nil
