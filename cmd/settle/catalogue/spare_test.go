@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-// TestSpare releases the application of sites.md under traffic, and loses no request.
+// TestSpare releases the application of releases.md under traffic, and loses no request.
 // Each step begins with the machine as the step before has left it.
 func TestSpare(t *testing.T) {
 	t.Parallel()
@@ -23,7 +23,7 @@ func TestSpare(t *testing.T) {
 	})
 }
 
-// spareHost is a server with the project of the section on spare_port in sites.md.
+// spareHost is a server with the project of releases.md.
 type spareHost struct {
 	project
 	url string // of the site
@@ -49,12 +49,6 @@ func (s spareHost) runSteps(t *testing.T, steps []spareStep) {
 	}
 }
 
-func readSpareGuide(t *testing.T) string {
-	t.Helper()
-	_, section, _ := strings.Cut(readGuide(t, "sites.md"), "## Releases without downtime")
-	return upTo(t, section, "\n## ")
-}
-
 // followGuide deploys v1. properties are further lines for the site.
 func (s spareHost) followGuide(t *testing.T, properties ...string) {
 	t.Helper()
@@ -62,7 +56,7 @@ func (s spareHost) followGuide(t *testing.T, properties ...string) {
 	s.share(t, "testdata/spare/traffic.py")
 	s.expect(t, spareTools+"build v1; echo 127.0.0.1 shop.example.org >>/etc/hosts", 0)
 	const proxy = "proxy: ${output.app.shop.url}"
-	s.follow(t, strings.Replace(readSpareGuide(t), proxy, strings.Join(append([]string{proxy}, properties...), "\n          "), 1), nil)
+	s.follow(t, strings.Replace(readGuide(t, "releases.md"), proxy, strings.Join(append([]string{proxy}, properties...), "\n          "), 1), nil)
 }
 
 // underTraffic runs work while requests reach the site. Each request has to succeed, and exactly the versions have to answer.

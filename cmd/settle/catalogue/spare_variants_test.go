@@ -53,7 +53,7 @@ func startGunicornHost(t *testing.T) spareHost {
 
 func (s spareHost) restartBehindOwnLocation(t *testing.T) {
 	t.Helper()
-	s.save(t, "config", readExample(t, "sites.md", "### Your own `proxy_pass`"))
+	s.save(t, "config", readExample(t, "releases.md", "## Your own `proxy_pass`"))
 	s.expect(t, "cat config >>settle.yaml; settle apply --strict", 0, "!restarted")
 	s.url += "api/"
 	s.underTraffic(t, func() { s.expect(t, "systemctl restart app-shop; systemctl restart app-shop", 0) }, "v2")
@@ -137,6 +137,10 @@ func (s spareHost) releaseWithFiles(t *testing.T) {
 	s.expect(t, `sed -i 's|command: |restart_on: file#conf\n          writable: /srv/uploads\n          command: cat /etc/shop.conf; |' settle.yaml
 echo '  - file: [conf: {path: /etc/shop.conf, content: a, mode: "0644"}, /srv/uploads: {ensure: directory, owner: shop}]' >>settle.yaml
 settle apply --strict`, 0, "restarted", "!not tried")
+
+	s.save(t, "validated", readExample(t, "releases.md", "## Configuration files"))
+	s.expect(t, `cat validated >>settle.yaml; sed -i 's|file#conf|[&, file#/etc/shop.json]|' settle.yaml; settle apply --strict`, 0, "restarted")
+	s.expect(t, `sed -i.old 's/"EUR"/&,/' settle.yaml; settle apply || mv settle.yaml.old settle.yaml`, 0, "validate", "!restarted")
 }
 
 func (s spareHost) changePorts(t *testing.T) {

@@ -135,7 +135,7 @@ vars:
       A new version has to answer on this port before it gets any request, and it serves from there while the service
       restarts. This second copy is the unit app-NAME.spare.service, and gets the number as PORT. It runs only during a
       release or a restart, with the same data. A drop-in of app-NAME.service does not apply to it.
-      See "settle help sites#releases-without-downtime".
+      See "settle help releases".
   drain_timeout:
     type: string
     pattern: '^[0-9]+[sm]$'
