@@ -70,7 +70,7 @@ func (p project) releaseArtifacts(t *testing.T) {
 	p.expect(t, build+"build second; "+apply+" --strict --plan /root/plan.json; "+ask, 0, "\nsecond\n")
 
 	p.expect(t, build+"echo 'exec sleep infinity' >shop; build third; "+apply, 1, "check:app#shop/answers passes again")
-	p.expect(t, ask, 0, "second")
+	p.expect(t, ask+"; settle-app shop --releases", 0, "second\nundone ", "\nrunning ", "\nkept ", "sha256:"+first)
 	t.Log("neither a missing file nor another checkout ends the hold")
 	p.expect(t, "cp -a . /root/colleague; rm -r dist; "+apply, 1, held, "!ends, because")
 	p.expect(t, "cd /root/colleague; "+apply, 1, held, "!ends, because")
@@ -119,6 +119,9 @@ func (p project) updateAppRoles(t *testing.T) {
 	if after := p.expect(t, show, 0); after != before {
 		t.Errorf("after the update:\n%s\nbefore:\n%s", after, before)
 	}
+
+	commit := p.expect(t, "git -C /srv/git/good rev-parse HEAD", 0)
+	p.expect(t, "settle-app good --releases", 0, "running ", strings.TrimSpace(commit))
 
 	t.Log("the plan names a repository that is new or has changed")
 	p.expect(t, `cp -a /srv/git/good /srv/git/same; sed s,git/good,git/same,g settle.yaml >same.yaml

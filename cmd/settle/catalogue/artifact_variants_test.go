@@ -22,6 +22,8 @@ func TestArtifactVariants(t *testing.T) {
 		{"forms", project.changeFormOfCode},
 		{"download", project.downloadArtifacts},
 		{"rollback", project.rollBackDownloads},
+		{"kept", project.keepGoodBuilds},
+		{"assets", project.keepAssets},
 		{"example", project.applyReleaseExample},
 		{"commands", project.runInOtherApplications},
 	} {
@@ -76,6 +78,34 @@ func (p project) missArtifact(t *testing.T) {
 	p.pack(t, "third")
 	p.expect(t, apply, 0, "ends, because", "\nthird\n")
 	p.expect(t, "rm -r dist; settle undo --yes; cat /opt/settle-app/miss/current/top/version", 0, "\nfirst\n")
+}
+
+func (p project) keepGoodBuilds(t *testing.T) {
+	t.Helper()
+	const list = "settle-app kept --releases | cut -c -8,30-" // without the time
+	p.expect(t, "settle-app kept --releases", 69, "no build of kept")
+	p.declare(t, "app: [kept: {code: {file: dist/web.tar.gz}, migrate: '! grep bad top/version'}]")
+	release := func(text, script string) string {
+		line := "sha256:" + p.pack(t, text) + " dist/web.tar.gz\n"
+		p.expect(t, script, 0)
+		return line
+	}
+	first, second, undone := release("first", "settle apply"), release("second", "settle apply"), ""
+	for _, text := range []string{"3", "4", "5", "6", "7"} {
+		undone = release(text, "settle apply --again; settle undo --yes --sticky")
+	}
+	bad := release("bad", "! settle apply --again")
+	p.expect(t, list, 0, "unused  "+bad+"undone  "+undone, "running "+second+"kept    "+first)
+
+	p.declare(t, "app: [kept: {code: {file: dist/web.tar.gz, checksum: '"+strings.Fields(first)[0]+"'}}]")
+	p.expect(t, "rm -r dist; settle apply --again; "+list, 0, "kept    "+second+"running "+first, "!unused")
+}
+
+func (p project) keepAssets(t *testing.T) {
+	t.Helper()
+	p.declare(t, "app:\n      - assets:\n          code: {file: web.tar}\n"+readExample(t, "sites.md", "## Assets"))
+	p.expect(t, `mkdir static; for hash in 1 2; do touch static/$hash.css; tar -cf web.tar static/$hash.css; settle apply --strict; done
+ls /var/lib/app-assets/static`, 0, "1.css\n2.css\n")
 }
 
 func (p project) failArtifacts(t *testing.T) {
