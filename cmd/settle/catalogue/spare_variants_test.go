@@ -24,6 +24,7 @@ func TestSpareVariants(t *testing.T) {
 		{"own location", s.restartBehindOwnLocation},
 		{"fails only as the main unit", s.failAsMain},
 		{"the spare is the only working copy", s.breakMainByHand},
+		{"restart during a restart", s.interruptHandBack},
 		{"taken spare port", s.takeSparePort},
 		{"killed trial", s.killTrial},
 		{"reboot", s.rebootDuringRestart},
@@ -92,6 +93,13 @@ func (s spareHost) breakMainByHand(t *testing.T) {
 	s.expect(t, breakMain+`test -e $flag; systemctl stop app-shop; await "! test -e $flag"; override app-shop; settle apply; settle check`, 0)
 	t.Log("a plain stop starts no spare")
 	s.expect(t, "since=$(date +%s.%6N); systemctl stop app-shop; journalctl --sync; journalctl -q --since @$since -u app-shop.spare; settle apply", 0, "!(spare)")
+}
+
+// interruptHandBack restarts again while the spare drains. The second restart stops the spare only if the spare has served during it.
+func (s spareHost) interruptHandBack(t *testing.T) {
+	t.Helper()
+	s.expect(t, spareTools+`systemctl restart --no-block app-shop; await "test -e $flag"; await "! test -e $flag"; systemctl restart app-shop`, 0)
+	s.expectOnlyMain(t, "v2")
 }
 
 func (s spareHost) takeSparePort(t *testing.T) {

@@ -182,12 +182,19 @@ class Application:
         if fault:
             print(f"the spare keeps the requests: {fault}")
             return
+        signal.signal(signal.SIGTERM, lambda *_: sys.exit())
         self.retire_spare()
 
     def retire_spare(self) -> None:
-        for flag in self.list_flags():
-            flag.rmdir()
-        self.drain(self.spare)
+        flags = self.list_flags()
+        try:
+            for flag in flags:
+                flag.rmdir()
+            self.drain(self.spare)
+        except SystemExit:  # a restart during ExecStartPost ends the main unit without ExecStop, so the spare has to serve again
+            for flag in flags:
+                flag.mkdir(exist_ok=True)
+            raise
         self.spare.stop()
 
     def drain(self, unit: Unit) -> None:
