@@ -183,7 +183,8 @@ func (s spareHost) rejectWorkerEnvironment(t *testing.T) {
 // rotatePassword breaks the running version in the middle of a run, as a new password of its database does.
 func (s spareHost) rotatePassword(t *testing.T) {
 	t.Helper()
-	s.declareShop(t, "spare_port: 8100, environment: {PASSWORD: first}", "file: [/etc/shop.password: {content: first, mode: '0644'}]")
+	s.declareShop(t, "spare_port: 8100, environment: {PASSWORD: first}, require: file#/etc/shop.password",
+		"file: [/etc/shop.password: {content: first, mode: '0644'}]")
 	s.expect(t, spareTools+"build v5; settle apply", 0)
 	s.expect(t, spareTools+"build crashing; sed -i s/first/second/g settle.yaml; settle apply", 1,
 		"failed on the spare port", "answers passes again", "!not tried")
