@@ -71,9 +71,13 @@ func (s *Supervisor) IsHeldUntilLoginTest(id string) bool {
 func (s *Supervisor) reportHolds() {
 	var held []model.SingleHold
 	isExplained := false
+	hasEnded := map[string]bool{} // by run, which can have one hold for a failure and one for a rollback
 	for _, h := range s.holds {
 		if s.keep(h) == nil {
-			s.run.Alert("the hold of run "+h.found.Run+" ends, because "+cmp.Or(h.endReason, "none of its changes is due"), "")
+			if !hasEnded[h.found.Run] {
+				s.run.Alert("the hold of run "+h.found.Run+" ends, because "+cmp.Or(h.endReason, "none of its changes is due"), "")
+			}
+			hasEnded[h.found.Run] = true
 		} else if h.stored.IsSticky && len(h.skipped) == 0 { // otherwise Report.Held has the advice
 			s.run.Note("the hold of run "+h.found.Run+" stays", health.StickyHoldAdvice)
 		}

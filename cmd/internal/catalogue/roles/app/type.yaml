@@ -240,6 +240,7 @@ outputs:
   current:
     value: '${var.code == nil ? nil : "/opt/settle-app/" + var.name + "/current"}'
     description: "the directory of the running version, for the cwd of a worker or the root of a site. It needs code"
+parallel_checks: true
 checks:
   runs:
     when: var.command != nil
@@ -309,6 +310,13 @@ resources:
       - app-check: {when: var.port != nil, path: /usr/local/lib/settle-check-app, source: listens.sh, mode: "0755"}
       - program-check: {when: var.command != nil, path: /usr/local/lib/settle-check-program, source: check.sh, mode: "0755"}
       - settle-app: {path: /usr/local/sbin/settle-app, source: settle-app.sh, mode: "0755"}
+      - needrestart:
+          path: /etc/needrestart/conf.d/settle-app.conf
+          content: |
+            # Managed by settle. A restart after an update would repeat a command of settle-app, or drop the requests of a spare.
+            $nrconf{override_rc}{qr(^settle-app-|^app-.+\.spare\.service)} = 0;
+          mode: "0644"
+          parents: true
       - app-environment:
           when: var.code == nil
           path: /etc/default/app-${var.name}
