@@ -50,7 +50,7 @@ Runs are recorded with edition: 3, or with undo: manual in the manifest. Afterwa
 Examples:
 
     settle undo                           the last run of settle.yaml
-    settle undo --sticky                  a release, which no later edit may bring back
+    settle undo --sticky                  a release, whose fix then needs apply --again
     settle undo --dry-run site.yaml       only show what would be rolled back
     settle undo --only file#/etc/motd     one resource, with the refreshes that follow
     settle undo --yes                     without a terminal

@@ -186,7 +186,7 @@ func describeHold(h *model.SingleHold) string {
 	advice := fmt.Sprintf("%s. A timer repeats it after you write again: %d in the manifest", health.HoldAdvice, h.Again)
 	switch {
 	case h.IsSticky:
-		return fmt.Sprintf("held: %s since the undo of run %s; %s. For a timer, write again: %d in the manifest with the fix",
+		return fmt.Sprintf("held: %s since the undo of run %s; %s. For a timer, commit the fix with \"again: %d\" in the manifest",
 			model.ListPaths(h.Resources), h.Run, health.StickyHoldAdvice, h.Again)
 	case h.HasFailed:
 		return fmt.Sprintf("held: %s has failed in run %s, which settle show prints; %s", model.ListPaths(h.Resources), h.Run, advice)

@@ -66,6 +66,9 @@ func (s *Supervisor) review(ctx context.Context, found *undo.Hold, all undo.Hold
 		h.endReason = stored.Review(outlook)
 		h.isInForce = h.endReason == ""
 	}
+	if !h.isInForce && found.IsSticky && s.run.Again {
+		h.endReason = againFlagGiven
+	}
 	if len(outlook.Planned) > 0 {
 		_ = s.run.LoadAgain(ctx) // on error, the manifest that was already loaded is kept
 	}
@@ -193,7 +196,7 @@ func (s *Supervisor) keep(h *holdState) *undo.Hold {
 	switch {
 	case h.strict != nil: // only a run that could detect the lockout may end the hold
 		return h.found
-	case s.isLiftedButUnapplied(h):
+	case s.isLiftedButUnapplied(h), s.hasFailedRetry(h):
 		return h.found
 	case !h.isInForce || s.hasNothingLeftToHold(h):
 		return nil

@@ -10,7 +10,7 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// holdStates are all stored undo holds. The list is empty for an unfiltered apply with --again.
+// holdStates are all stored undo holds. An unfiltered apply with --again has only the sticky holds.
 type holdStates []*holdState
 
 func (hs *holdStates) isInForce() bool {
@@ -19,24 +19,15 @@ func (hs *holdStates) isInForce() bool {
 
 // findHolds reads the stored undo holds, and decides which still apply.
 func (s *Supervisor) findHolds(ctx context.Context) {
-	if liftsAll := s.run.Again && s.run.Selection.SelectsAll(); liftsAll {
+	all := undo.DecodeHolds(s.run.State().ReadHold())
+	if s.run.Again && s.run.Selection.SelectsAll() {
+		s.holds = liftAll(all)
 		return
 	}
-	all := undo.DecodeHolds(s.run.State().ReadHold())
 	for _, found := range all {
 		s.holds = append(s.holds, s.review(ctx, found, all))
 		s.run.HasLockOutHold = s.run.HasLockOutHold || found.IsOfLockOut
 	}
-}
-
-// saveAgain stores the manifest's `again` for a later `settle undo --sticky`. It is called before the first change, because a
-// killed run can be rolled back too.
-func (s *Supervisor) saveAgain() {
-	again := s.run.Project.Whole.Again
-	if s.run.Journal == nil || s.run.Undo == model.UndoNever && again == 0 {
-		return
-	}
-	_ = s.run.Journal.SaveAgain(again) // a full disk must not block an apply that frees space; the next apply tries again
 }
 
 // NoteRemoval records how each undo hold treats a pending removal.
@@ -79,7 +70,7 @@ func (s *Supervisor) reportHolds() {
 			}
 			hasEnded[h.found.Run] = true
 		} else if h.stored.IsSticky && len(h.skipped) == 0 { // otherwise Report.Held has the advice
-			s.run.Note("the hold of run "+h.found.Run+" stays", health.StickyHoldAdvice)
+			s.run.Note("the changes of run "+h.found.Run+" are still held", health.StickyHoldAdvice)
 		}
 		if len(h.skipped) == 0 {
 			continue

@@ -21,7 +21,7 @@ func (a *attempt) reword(n int, o model.Result) model.Result {
 		o.Reason = "not undone: " + o.Keep
 	case isDue && it.Former.IsAbsent && it.Kind != model.ObjectUnit:
 		o.Reason = "the run created it"
-	case isDue && a.manifest.Resources[n].Sensitive && !it.isWordedBySettle() && !it.isRefresh():
+	case isDue && a.manifest.Resources[n].Sensitive && !it.hasBuiltinMessages() && !it.isRefresh():
 		o.Reason = cmp.Or(a.choice.quoteReasons(a.nodes[n].item), o.Reason)
 	}
 	if needsObjectName(a.manifest.Resources[n].Ref, it) {

@@ -20,8 +20,8 @@ const (
 
 // noteSecrets marks the items in e whose rollback might print a secret, and lists the secrets that e already contains.
 func (c *Recorder) noteSecrets(e *entry, r *model.Resource, checked *model.Result, secrets []string) {
-	isOfScript := func(n int) bool { return !c.findItem(e, n).isWordedBySettle() && c.findItem(e, n).runsProgram() }
-	if !r.Sensitive && slices.ContainsFunc(e.Step.Items, isOfScript) {
+	isScriptItem := func(n int) bool { return !c.findItem(e, n).hasBuiltinMessages() && c.findItem(e, n).runsProgram() }
+	if !r.Sensitive && slices.ContainsFunc(e.Step.Items, isScriptItem) {
 		e.Step.Reason = c.Redact(checked.Reason)
 	}
 	if len(secrets) == 0 {
@@ -125,8 +125,8 @@ func (c *choice) hides(n int) bool {
 	return it.runsProgram() || hasSecret || isOfOthers
 }
 
-// isWordedBySettle reports whether the reasons and notes of the item's rollback contain no text from a program.
-func (it *item) isWordedBySettle() bool {
+// hasBuiltinMessages reports whether the reasons and notes of the item's rollback contain no text from a program.
+func (it *item) hasBuiltinMessages() bool {
 	return slices.Contains([]string{"path", "exec", "service", "package"}, it.Reverser)
 }
 
@@ -142,32 +142,32 @@ func (c *choice) quoteReasons(n int) string {
 	if len(reasons) == 0 {
 		return ""
 	}
-	return "reverts the change: " + strings.Join(slices.Compact(reasons), "; then ")
+	return `back to before the change "` + strings.Join(slices.Compact(reasons), "; then ") + `"`
 }
 
 // hideResult removes program output and property values from a rollback step's result. The report already omits the
 // command, output and diff, because the step is marked sensitive.
 func hideResult(it *item, o model.Result) model.Result {
 	hasValues := hideValues(it, &o)
-	isWordedBySettle := it.isWordedBySettle()
+	hasBuiltinMessages := it.hasBuiltinMessages()
 	switch {
 	case o.Status == model.Failed && it.Kind == model.ObjectPath: // these errors contain only the path
 	case o.Status == model.Failed && o.Exit != nil:
 		o.Reason = fmt.Sprintf("%s; exit %d", details, *o.Exit)
 	case o.Status == model.Failed:
 		o.Reason = details
-	case !isWordedBySettle && len(o.RefreshedBy) > 0:
+	case !hasBuiltinMessages && len(o.RefreshedBy) > 0:
 		o.Reason = "refreshed by " + strings.Join(o.RefreshedBy, ", ")
-	case hasValues || !isWordedBySettle:
+	case hasValues || !hasBuiltinMessages:
 		o.Reason = model.DescribeCauses(o.Causes)
 	}
-	if !isWordedBySettle {
+	if !hasBuiltinMessages {
 		o.Notes = hideAll(o.Notes)
 	}
 	if it.runsProgram() {
 		o.Warnings = hideAll(o.Warnings)
 	}
-	o.Keep = hideKeep(it, o.Keep, isWordedBySettle)
+	o.Keep = hideKeep(it, o.Keep, hasBuiltinMessages)
 	return o
 }
 
@@ -183,9 +183,9 @@ func hideValues(it *item, o *model.Result) (hasValues bool) {
 	return hasValues
 }
 
-func hideKeep(it *item, keep string, isWordedBySettle bool) string {
+func hideKeep(it *item, keep string, hasBuiltinMessages bool) string {
 	switch before, _, hasList := strings.Cut(keep, ": "); {
-	case keep != "" && it.runsProgram() && !isWordedBySettle:
+	case keep != "" && it.runsProgram() && !hasBuiltinMessages:
 		return details
 	case hasList && it.Kind == model.ObjectPath: // the list names the files in a directory
 		return before + ": " + hidden

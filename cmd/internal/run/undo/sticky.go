@@ -11,7 +11,7 @@ func (h *Hold) reviewSticky(o ReviewInput) (reason string) {
 		h.Again = new(o.Whole.Again)
 	}
 	switch {
-	case o.Whole.Again > *h.Again:
+	case h.IsRetriedBy(o.Whole):
 		return againIncreased
 	case h.mayNeedChange(o):
 		return ""
@@ -22,6 +22,11 @@ func (h *Hold) reviewSticky(o ReviewInput) (reason string) {
 	return "no held resource needs a change"
 }
 
+// IsRetriedBy reports whether h is sticky, and the manifest has increased `again` since the rollback.
+func (h *Hold) IsRetriedBy(whole *model.Manifest) bool {
+	return h.Again != nil && whole.Again > *h.Again
+}
+
 // mayNeedChange reports whether a held resource needs a change, or whether the plan cannot rule that out.
 func (h *Hold) mayNeedChange(o ReviewInput) bool {
 	needsNoChange := map[string]bool{}
@@ -29,9 +34,13 @@ func (h *Hold) mayNeedChange(o ReviewInput) bool {
 		needsNoChange[id] = true
 	}
 	for n := range o.Planned {
-		// Without its `type: file` file, a script may keep the deployed version, and deploy the held one when the file is back.
-		if planned := &o.Planned[n]; planned.Status == model.Stable && !o.Edits.files.lacking[planned.ID] {
-			needsNoChange[planned.ID] = true
+		r := &o.Part.Resources[n]
+		switch {
+		case o.Planned[n].Status != model.Stable:
+		case r.Type == "exec": // an idle command may only lack a trigger, and deploy the held release when it gets one
+		case o.Edits.files.lacking[r.ID()]: // without its `type: file` file, a script may keep the deployed version
+		default:
+			needsNoChange[r.ID()] = true
 		}
 	}
 	for id := range h.Changes {

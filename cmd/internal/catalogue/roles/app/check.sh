@@ -54,7 +54,12 @@ wait_steady() {
   fi
 }
 
-# Like wait_steady, from the first answer. It fails during a slow start, because settle retries only the failed checks.
+fail_without_answer() {
+  [[ $(show "$unit" NRestarts) == 0 ]] || fail "$unit has crashed, and has not answered since its restart; see journalctl -u $unit"
+  fail "$unit has not answered with a status below 500 since its start; see journalctl -u $unit"
+}
+
+# Like wait_steady, from the first answer. It fails until that answer, so that settle retries it: a passed check is not repeated.
 # After the patience, a missing answer is left to the check "answers".
 wait_steady_after_answer() {
   local first deadline
@@ -64,7 +69,7 @@ wait_steady_after_answer() {
     until answers; do
       if ((SECONDS > STEADY_SECONDS || EPOCHSECONDS - started >= STEADY_SECONDS)); then
         require_same_invocation ""
-        ((EPOCHSECONDS > deadline)) || fail "$unit has not answered since its start; see journalctl -u $unit"
+        ((EPOCHSECONDS > deadline)) || fail_without_answer
         return
       fi
       sleep 0.2
