@@ -102,6 +102,8 @@ linters:
   exclusions:
     presets: [std-error-handling] # what Close of a file that was only read says is nothing to anybody
     rules:
+      - linters: [staticcheck] # users' X25519 and ssh keys have to keep working
+        text: not post-quantum
       - path: _test\.go
         linters: [dupl, forbidigo, funlen, gochecknoinits, gocyclo, noctx, unparam]
       - path: (cmd/settle|\.bench)/main\.go

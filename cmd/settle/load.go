@@ -75,7 +75,7 @@ func (a *app) supplyHosts(ctx context.Context, src manifests.Source, o *project.
 func addPreview(l *scope.Project, p operator.Preview, strict bool) {
 	for _, file := range p.Files {
 		if abs, err := filepath.Abs(file); err == nil {
-			l.Files.Read[abs] = nil // so in a directory it is not taken for a manifest
+			l.InventoryFiles = append(l.InventoryFiles, abs) // so in a directory it is not taken for a manifest
 		}
 	}
 	problems := slices.Concat(l.Report.Problems, p.Problems).Sort()

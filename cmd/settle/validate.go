@@ -103,7 +103,7 @@ func includes(l, part *scope.Project) bool {
 		return false
 	}
 	_, ok := l.Files.Read[part.Source.Identity]
-	return ok
+	return ok || slices.Contains(l.InventoryFiles, part.Source.Identity)
 }
 
 // loadListed loads the manifests of a directory, or one file. Files that others of them

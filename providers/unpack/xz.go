@@ -14,7 +14,6 @@ import (
 // Fixed sizes and numbers of the xz format (https://tukaani.org/xz/xz-file-format.txt).
 const (
 	xzHeader      = 12   // bytes of a stream's header, and of its footer
-	xzLeast       = 4096 // bytes of the smallest dictionary
 	xzAlign       = 4    // every part begins at a multiple of it
 	xzLZMA2       = 0x21 // the only filter that the library reads
 	xzMaxDictBits = 40
@@ -22,14 +21,14 @@ const (
 
 var errXZ = errors.New("its xz blocks are damaged")
 
-// newXZReader returns the content of an xz file. The library allocates whatever
-// dictionary a block asks for, up to 4 GiB, so all blocks are looked at first.
+// newXZReader returns the content of an xz file. It checks the dictionary sizes
+// of all blocks first, so that an archive that needs too much memory is refused before it is unpacked.
 func newXZReader(in io.Reader, archive io.ReaderAt) (io.Reader, error) {
 	w := &xzWalker{r: bufio.NewReaderSize(io.NewSectionReader(archive, 0, math.MaxInt64), blockSize)}
 	if err := w.streams(); err != nil {
 		return nil, err
 	}
-	return xz.ReaderConfig{DictCap: xzLeast}.NewReader(in) // blocks that need more get it
+	return xz.ReaderConfig{DictCap: maxWindow}.NewReader(in)
 }
 
 // xzWalker reads the structure of an xz file and skips its content. It refuses every

@@ -120,6 +120,10 @@ func (u *update) addChecks() {
 		}
 		u.keep(c.ID)
 	}
+	u.addAlerts(upstream)
+}
+
+func (u *update) addAlerts(upstream map[string][]string) {
 	for _, alert := range u.Manifest.Alerts {
 		_, isKnown := u.former[alert.ID]
 		switch {

@@ -10,8 +10,8 @@
 // # Loading
 //
 // Load reads the files, lets the caller supply a host's values, and decodes the manifest. It decodes a second time if the
-// manifest changes the hostname. The loader reads no declared facts: a run reads the missing ones, and calls Loaded.Reload
-// again. A Need specifies how much of a manifest must be valid for a command.
+// manifest changes the hostname. The loader reads no declared facts: a run reads the missing ones, and calls Loaded.Reload.
+// A Need specifies how much of a manifest must be valid for a command.
 //
 // Every load goes through read.go, which supplies the resource types, a fresh budget (a limit on the loader's work), and a
 // watchdog for work that the budget does not count. Package argfiles reads the files, and package typetable provides the

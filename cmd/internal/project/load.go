@@ -25,17 +25,17 @@ import (
 )
 
 // Loaded is the result of loading one manifest. Nothing assigns to it afterwards: Reload and the methods that begin with
-// With return a new value.
+// With return a new value, which shares the caches Files and Guards.
 type Loaded struct {
-	Path     string          // as the user gave it
-	Name     string          // may be known although the manifest is invalid
-	Whole    *model.Manifest // nil after a Failure, or if only Identity is known
-	Identity string          // of the state; set instead of Whole if the command needs nothing else
-	Source   manifests.Source
-	Types    []model.Type     // that have decoded it
-	Files    *argfiles.Files  // reads the manifest and its includes
-	Secrets  []string         // the values of the manifest's secrets
-	Redactor *secret.Redactor // of the secrets; nil without secrets
+	Path             string          // as the user gave it
+	Name             string          // may be known although the manifest is invalid
+	Whole            *model.Manifest // nil after a Failure, or if only FallbackIdentity is known
+	FallbackIdentity string          // names the state; set instead of Whole if the command needs nothing else
+	Source           manifests.Source
+	Types            []model.Type     // that have decoded it
+	Files            *argfiles.Files  // reads the manifest and its includes
+	Secrets          []string         // the values of the manifest's secrets
+	Redactor         *secret.Redactor // of the secrets; nil without secrets
 
 	Problems, Warnings model.Problems
 	Failure            *exit.Refusal // why the manifest did not load

@@ -61,7 +61,7 @@ func (l *Loaded) fallBackToName(o *LoadOptions) {
 			return
 		}
 		if identity := l.findIdentity(); identity != "" {
-			l.Identity = identity
+			l.FallbackIdentity = identity
 			l.Failure = nil
 		}
 	}

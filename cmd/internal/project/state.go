@@ -7,7 +7,7 @@ import (
 
 // FromName returns a placeholder Loaded for a command that has only the manifest's name. formerName may be "".
 func FromName(path, name, formerName string) *Loaded {
-	return &Loaded{Path: path, Identity: name, formerName: formerName}
+	return &Loaded{Path: path, FallbackIdentity: name, formerName: formerName}
 }
 
 // findIdentity returns the name or path under which the state is stored, or "". It works even if the manifest does not
@@ -16,8 +16,8 @@ func (l *Loaded) findIdentity() string {
 	switch {
 	case l.Whole != nil:
 		return l.Whole.Identity
-	case l.Identity != "":
-		return l.Identity
+	case l.FallbackIdentity != "":
+		return l.FallbackIdentity
 	case l.Name != "":
 		return l.Name
 	}

@@ -10,6 +10,6 @@ import (
 // the configuration is missing, as in a container.
 var IsOn = sync.OnceValue(func() bool {
 	var fs unix.Statfs_t
-	return unix.Statfs(kernelFiles, &fs) == nil && uint32(fs.Type) == unix.SELINUX_MAGIC && // a magic number has 32 bits
+	return unix.Statfs(kernelFiles, &fs) == nil && uint32(fs.Type) == unix.SELINUX_MAGIC &&
 		fs.Flags&unix.ST_RDONLY == 0 && unix.Access(config, unix.F_OK) == nil
 })

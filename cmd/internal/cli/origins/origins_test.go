@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/settle-cm/settle/cmd/internal/catalogue"
-	"github.com/settle-cm/settle/providers/files"
+	diskfiles "github.com/settle-cm/settle/providers/files"
 )
 
 func must(t *testing.T, err error) {
@@ -36,7 +36,7 @@ func wantUnedited(t *testing.T, count int) {
 	must(t, err)
 	rows, err := p.List(t.Context())
 	must(t, err)
-	if table := string(FormatRows(rows)); strings.Count(table, string(Unedited)) != count || files.Exists(p.locate(staging)) {
+	if table := string(FormatRows(rows)); strings.Count(table, string(Unedited)) != count || diskfiles.Exists(p.locate(staging)) {
 		t.Errorf("want %d unedited types and no staging directory, got\n%s", count, table)
 	}
 }

@@ -13,7 +13,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/project/argfiles"
 	"github.com/settle-cm/settle/model"
-	"github.com/settle-cm/settle/providers/files"
+	diskfiles "github.com/settle-cm/settle/providers/files"
 )
 
 // Project is a manifest's directory and the origins of its copied types.
@@ -73,30 +73,30 @@ type present struct {
 
 func (p *Project) inspect(ctx context.Context, name string) (present, error) {
 	dir := p.locate(name)
-	if !files.Exists(dir) {
+	if !diskfiles.Exists(dir) {
 		return present{state: Missing}, nil
 	}
-	content, err := readFolder(os.DirFS(dir))
+	files, err := readFolder(os.DirFS(dir))
 	if err != nil {
 		return present{}, exit.Refuse(exit.Unreadable, "read %s: %w", dir, model.WithoutPath(err))
 	}
 	origin, isCopied := p.origins[name]
 	switch {
 	case !isCopied:
-		return present{state: Own, files: content}, nil
-	case content.sum() == origin.Checksum:
-		return present{state: Unedited, files: content}, nil
+		return present{state: Own, files: files}, nil
+	case files.sum() == origin.Checksum:
+		return present{state: Unedited, files: files}, nil
 	}
-	now := present{state: Edited, files: content, ignored: folder{}}
+	now := present{state: Edited, files: files, ignored: folder{}}
 	for _, path := range listIgnored(ctx, dir) {
-		if f, isFile := content[path]; isFile {
+		if f, isFile := files[path]; isFile {
 			now.ignored[path] = f
-			delete(content, path)
+			delete(files, path)
 		}
 	}
-	if content.sum() == origin.Checksum {
+	if files.sum() == origin.Checksum {
 		now.state = Unedited
-	} else if len(content) == 0 && !files.Exists(filepath.Join(dir, definition)) { // git rm leaves the ignored content
+	} else if len(files) == 0 && !diskfiles.Exists(filepath.Join(dir, definition)) { // git rm leaves the ignored files
 		now.state = Missing
 	}
 	return now, nil

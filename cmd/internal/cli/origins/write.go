@@ -10,7 +10,7 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/model"
-	"github.com/settle-cm/settle/providers/files"
+	diskfiles "github.com/settle-cm/settle/providers/files"
 	"github.com/settle-cm/settle/providers/replace"
 )
 
@@ -116,7 +116,7 @@ func (p *Project) write(changes []Change) error {
 
 // stage writes a type's new folder to the staging directory, keeping the old folder's git-ignored files.
 func (p *Project) stage(c *Change) error {
-	if !files.Exists(p.locate(staging)) {
+	if !diskfiles.Exists(p.locate(staging)) {
 		hiding := folder{".gitignore": {data: []byte("*\n"), mode: plainMode}} // keep leftovers from a killed run out of git
 		if err := hiding.write(p.locate(staging)); err != nil {
 			return err
@@ -145,7 +145,7 @@ func (p *Project) exchange(name string) error {
 func (p *Project) clearStaging() error {
 	entries, _ := os.ReadDir(p.locate(staging, "old")) // the directory usually does not exist
 	for _, e := range entries {
-		if files.Exists(p.locate(e.Name())) || !files.Exists(p.locate(staging, "new", e.Name())) {
+		if diskfiles.Exists(p.locate(e.Name())) || !diskfiles.Exists(p.locate(staging, "new", e.Name())) {
 			continue
 		}
 		if err := os.Rename(p.locate(staging, "old", e.Name()), p.locate(e.Name())); err != nil {

@@ -137,7 +137,7 @@ func (d *Dialer) greetPatiently(ctx context.Context, login hosts.Login) (*conn, 
 		select {
 		case <-ctx.Done():
 			return nil, failure
-		case <-time.After(pause/2 + rand.N(pause)): // it only spreads the logins
+		case <-time.After(pause/2 + rand.N(pause)):
 		}
 	}
 }

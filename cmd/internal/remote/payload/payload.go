@@ -221,7 +221,7 @@ func digestFiles(files []manifests.ValueFile) (key string) {
 	return key
 }
 
-// check packs the files of one host. It first loads the manifest for that host, unless found has that load.
+// check packs the files of one host. If found is nil, it first loads the manifest for that host.
 func (p *Payload) check(ctx context.Context, h *hosts.Host, found *inspection) (*inspection, *exit.Refusal) {
 	if found == nil {
 		var err error

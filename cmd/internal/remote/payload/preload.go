@@ -4,23 +4,27 @@ import (
 	"context"
 	"runtime"
 	"sync"
+	"sync/atomic"
 
 	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
 )
 
 // The watchdog of each load limits the memory of the whole process, so only a few loads of a small manifest run at once.
 const (
-	maxPreloads           = 4
-	maxPreloadedResources = 2000
+	maxPreloads            = 4
+	maxPreloadedResources  = 2000
+	maxPreloadedBytes      = 1 << 20  // the manifest with its includes, roles and templates
+	maxPreloadedValueBytes = 64 << 10 // the variable files of one host
 )
 
 // A preloader loads the manifest for several hosts in parallel, for Payload.Check. One host's load can affect later loads, such
-// as by marking a variable as secret. So a preload changes no shared state, and is discarded if an earlier host has outdated it.
+// as by marking a variable as secret. So a preload marks no secrets, and is discarded if an earlier host has outdated it.
 type preloader struct {
-	payload *Payload
-	shared  map[string]*inspection // loads that hosts with the same variable files share, by digestFiles
-	last    *inspection            // the latest load that Check has used; nil before the first
-	loads   sync.Map               // host name to *inspection
+	payload   *Payload
+	shared    map[string]*inspection // loads that hosts with the same variable files share, by digestFiles
+	last      *inspection            // the latest load that Check has used; nil before the first
+	loads     sync.Map               // host name to *inspection
+	hasFailed atomic.Bool            // a preload has failed, and may still be using memory
 }
 
 // take returns the load for selected host n, or nil if the caller has to load the manifest.
@@ -45,14 +49,22 @@ func (l *preloader) take(ctx context.Context, n int) *inspection {
 	return found
 }
 
-// isSafe reports whether the manifest is small, and whether earlier loads can affect a load only through secrets. They
-// otherwise also select the variables of an Ansible inventory, or withhold the files of a helper.
+// isSafe reports whether the manifest is small, and earlier loads can affect a load only through secrets. With an Ansible
+// inventory, an earlier load also selects the variables. With `helper_on: controller`, it withholds the Choria seeds.
 func (l *preloader) isSafe() bool {
-	isSmall := l.last != nil && l.last.Manifest != nil && len(l.last.Manifest.Resources) <= maxPreloadedResources
+	if l.last == nil || l.last.Manifest == nil || l.hasFailed.Load() {
+		return false
+	}
+	size := 0
+	for _, text := range l.last.Texts {
+		size += len(text)
+	}
+	isSmall := size <= maxPreloadedBytes && len(l.last.Manifest.Resources) <= maxPreloadedResources
 	return isSmall && !l.payload.inspector.selectsVariables() && !l.last.MayDelegate()
 }
 
-// listNext returns selected host n, and the hosts just after it that will probably need a load of their own.
+// listNext returns selected host n, and the hosts just after it that will probably need a load of their own. It stops at
+// a host with large variable files.
 func (l *preloader) listNext(n int) (next []*hosts.Host) {
 	selected, isListed := l.payload.selected, map[string]bool{}
 	for end := min(len(selected), n+min(maxPreloads, runtime.GOMAXPROCS(0))); n < end; n++ {
@@ -60,8 +72,14 @@ func (l *preloader) listNext(n int) (next []*hosts.Host) {
 		if h.Stopped != nil && !h.IsSpared {
 			continue
 		}
-		key := digestFiles(l.payload.inspector.varFiles(h))
-		if l.shared[key] == nil && (l.last.isOwn || !isListed[key]) {
+		files, size := l.payload.inspector.varFiles(h), 0
+		for _, file := range files {
+			size += len(file.Bytes)
+		}
+		if size > maxPreloadedValueBytes {
+			break
+		}
+		if key := digestFiles(files); l.shared[key] == nil && (l.last.isOwn || !isListed[key]) {
 			next, isListed[key] = append(next, h), true
 		}
 	}
@@ -76,6 +94,8 @@ func (l *preloader) loadAll(ctx context.Context, next []*hosts.Host) {
 			defer func() { _ = recover() }() // Check repeats the load, and then reports its panic or error
 			if found, err := i.inspectOnce(ctx, h, nil, i.peers.keys.Decrypt); err == nil {
 				l.loads.Store(h.Name, found)
+			} else {
+				l.hasFailed.Store(true)
 			}
 		})
 	}

@@ -64,7 +64,7 @@ func (p place) arm(w wire.Watched) error {
 	serviceText := fmt.Sprintf("%s[Service]\nType=oneshot\nExecStart=-/usr/bin/env %s %s deadline %s\n", head, quote(program), wire.Command, quote(string(p)))
 	timerText := fmt.Sprintf("%s[Timer]\nOnActiveSec=%dms\nOnUnitInactiveSec=%[2]dms\nAccuracySec=100ms\n", head, w.Beat.Pace().Milliseconds())
 	service, timer, link := p.unitFiles()
-	err = errors.Join(p.store(deadline{Watched: w}), os.MkdirAll(filepath.Dir(link), 0o755), os.Symlink(timer, link), // as systemd makes it
+	err = errors.Join(p.store(deadline{Watched: w}), os.MkdirAll(filepath.Dir(link), 0o755), os.Symlink(timer, link),
 		replace.File(service, []byte(serviceText), 0o644), replace.File(timer, []byte(timerText), 0o644))
 	if err != nil {
 		return err

@@ -111,7 +111,7 @@ func (s *Spool) createFile() error {
 // nonce returns the nonce of block number n. Each spool has its own key, and encrypts each block once.
 func (s *Spool) nonce(n int) []byte {
 	nonce := make([]byte, s.cipher.NonceSize())
-	binary.BigEndian.PutUint64(nonce, uint64(n)) // an index is not negative
+	binary.BigEndian.PutUint64(nonce, uint64(n))
 	return nonce
 }
 

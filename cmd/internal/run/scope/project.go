@@ -28,6 +28,8 @@ type Project struct {
 	Facts      declaredfacts.Facts // includes the facts that were read since the latest load
 	InputFiles *inputs.Memory      // the input files of the manifest's commands
 
+	InventoryFiles []string // absolute paths of the inventory and variable files that `settle validate` has read
+
 	// Package lockout provides these two, and the resource types read them; see resources.World.
 	TestsAccess atomic.Bool
 	HandOver    func(ctx context.Context, isPreview bool) (isMeant, hasWorked bool)
@@ -43,7 +45,7 @@ func Load(ctx context.Context, path string, o project.LoadOptions) *Project {
 	return p
 }
 
-// NewProject returns a Project for a manifest without resources to run, such as one that is unreadable or known only by name.
+// NewProject returns a Project for an existing load. To plan or apply its resources, use Load instead.
 func NewProject(report model.Report, l *project.Loaded) *Project {
 	p := &Project{Report: report, InputFiles: &inputs.Memory{}}
 	p.use(l)
@@ -53,8 +55,8 @@ func NewProject(report model.Report, l *project.Loaded) *Project {
 // use makes l the latest load, selects all its resources, and replaces the report's diagnostics.
 func (p *Project) use(l *project.Loaded) {
 	p.Loaded, p.Manifest, p.Facts, p.Refused = l, l.Whole, l.FactsAtLoad, l.Failure
-	if l.Identity != "" {
-		p.Manifest = &model.Manifest{Identity: l.Identity}
+	if l.FallbackIdentity != "" {
+		p.Manifest = &model.Manifest{Identity: l.FallbackIdentity}
 	}
 	p.Report.Name, p.Report.Problems, p.Report.Warnings = l.Name, slices.Clone(l.Problems), slices.Clone(l.Warnings)
 }
