@@ -26,6 +26,8 @@ type holdState struct {
 	isUnsure  bool                // see undo.Edits.IsUnknown
 	strict    *guessed.StrictHold // extra rules if this run could not detect the lockout; independent of isInForce
 
+	hasPassedRetry bool // see finishRetries
+
 	mu       sync.Mutex
 	removals map[dueRemoval]bool
 	skipped  []string // ids of the held resources and removals skipped so far
@@ -196,7 +198,9 @@ func (s *Supervisor) keep(h *holdState) *undo.Hold {
 	switch {
 	case h.strict != nil: // only a run that could detect the lockout may end the hold
 		return h.found
-	case s.isLiftedButUnapplied(h), s.hasFailedRetry(h):
+	case s.isRetrying(h) && !h.hasPassedRetry:
+		return s.keepRetried(h)
+	case s.isLiftedButUnapplied(h):
 		return h.found
 	case !h.isInForce || s.hasNothingLeftToHold(h):
 		return nil

@@ -64,13 +64,15 @@ func (s *Supervisor) reportHolds() {
 	isExplained := false
 	hasEnded := map[string]bool{} // by run, which can have one hold for a failure and one for a rollback
 	for _, h := range s.holds {
-		if s.keep(h) == nil {
+		switch {
+		case s.isRetrying(h): // see finishRetries
+		case s.keep(h) == nil:
 			if !hasEnded[h.found.Run] {
-				s.run.Alert("the hold of run "+h.found.Run+" ends, because "+cmp.Or(h.endReason, "none of its changes is due"), "")
+				s.reportEnd(h)
 			}
 			hasEnded[h.found.Run] = true
-		} else if h.stored.IsSticky && len(h.skipped) == 0 { // otherwise Report.Held has the advice
-			s.run.Note("the changes of run "+h.found.Run+" are still held", health.StickyHoldAdvice)
+		case h.stored.IsSticky && len(h.skipped) == 0: // otherwise Report.Held has the advice
+			s.run.Note(describeStickyHold(h))
 		}
 		if len(h.skipped) == 0 {
 			continue
@@ -86,6 +88,10 @@ func (s *Supervisor) reportHolds() {
 		}
 	}
 	s.run.Report().Held = model.JoinHolds(held)
+}
+
+func (s *Supervisor) reportEnd(h *holdState) {
+	s.run.Alert("the hold of run "+h.found.Run+" ends, because "+cmp.Or(h.endReason, "none of its changes is due"), "")
 }
 
 // saveHolds stores the undo holds that have not ended, followed by added.

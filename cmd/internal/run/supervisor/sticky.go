@@ -1,8 +1,11 @@
 package supervisor
 
 import (
+	"cmp"
+	"context"
 	"slices"
 
+	"github.com/settle-cm/settle/cmd/internal/health"
 	"github.com/settle-cm/settle/cmd/internal/run/undo"
 	"github.com/settle-cm/settle/model"
 )
@@ -27,12 +30,37 @@ func (s *Supervisor) isRetrying(h *holdState) bool {
 	return h.found.IsSticky && (s.run.Again || h.found.IsRetriedBy(s.run.Project.Whole))
 }
 
-// hasFailedRetry reports whether this run retried the sticky hold h, and failed or skipped one of its resources.
-func (s *Supervisor) hasFailedRetry(h *holdState) bool {
-	return s.isRetrying(h) && slices.ContainsFunc(h.found.ListHeld(), func(id string) bool {
-		o := s.run.FindResult(id)
-		return o != nil && o.Blocks()
-	})
+// keepRetried returns the hold to store until a retry has succeeded. Its `again` is the present value, so that raising `again`
+// allows one attempt.
+func (s *Supervisor) keepRetried(h *holdState) *undo.Hold {
+	kept := h.found.Clone()
+	kept.Again = new(max(*cmp.Or(kept.Again, new(0)), s.run.Project.Whole.Again))
+	return kept
+}
+
+// finishRetries ends each sticky hold that this run has retried, unless the run was rolled back, or has failed or skipped a held
+// resource. failures are the holds of this run's failed changes.
+func (s *Supervisor) finishRetries(ctx context.Context, failures undo.Holds) error {
+	if !slices.ContainsFunc(s.holds, s.isRetrying) {
+		return nil
+	}
+	for _, h := range s.holds {
+		if !s.isRetrying(h) {
+			continue
+		}
+		isMissed := func(o model.Result) bool { return o.Blocks() && h.found.Concerns(&o) }
+		h.hasPassedRetry = s.run.Report().Undo == nil && !slices.ContainsFunc(s.run.Walked.Results, isMissed)
+		if s.keep(h) == nil {
+			s.reportEnd(h)
+		} else {
+			s.run.Alert(describeStickyHold(h))
+		}
+	}
+	return s.saveHolds(ctx, failures)
+}
+
+func describeStickyHold(h *holdState) (message, suggestion string) {
+	return "the changes of run " + h.found.Run + " are still held", health.StickyHoldAdvice
 }
 
 // saveAgain stores the manifest's `again` for a later `settle undo --sticky`. It is called before the first change, because a

@@ -93,9 +93,6 @@ func (s *Supervisor) findPendingRefreshes() (*undo.Record, undo.Order) {
 
 // rollBack runs one rollback within an apply, and adds the result to Report.Undo.
 func (s *Supervisor) rollBack(ctx context.Context, record *undo.Record, order undo.Order) error {
-	if !order.OnlyRefreshes && slices.ContainsFunc(s.holds, s.isRetrying) {
-		order.IsSticky = true
-	}
 	redactor, _ := secret.New(slices.Concat(record.Secrets, s.run.Project.Secrets))
 	result, err := undo.Run(ctx, record, order, undo.Options{
 		RunID: s.run.Report().Run, State: s.run.State(), Journal: s.run.Journal, Logins: lockout.RuleOnUndo, Whole: s.run.FindWhole(),

@@ -31,9 +31,10 @@ func (s *Supervisor) VerifyAndUndo(ctx context.Context, walked scope.LastPass) e
 	s.reportHolds()
 	unsaved := s.saveHolds(ctx, failures)
 	err := s.acceptOrUndo(ctx, answers)
+	unfinished := s.finishRetries(ctx, failures)
 	s.noteOwedRestarts()
 	s.logins.Finish(ctx)
-	return errors.Join(unsaved, err, unheld)
+	return errors.Join(unsaved, err, unfinished, unheld)
 }
 
 // runFinalChecks runs the declared and built-in health checks and the login test.
