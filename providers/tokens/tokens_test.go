@@ -93,7 +93,7 @@ func TestVerify(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			claims, err := Verify(tt.token, tt.key)
-			if got, _, _ := strings.Cut(text(err), " by 1h"); got != tt.err {
+			if got, _, _ := strings.Cut(text(err), " by 1h"); got != tt.err { // jwt appends how long ago the token expired
 				t.Fatalf("error:\n got %s\nwant %s", got, tt.err)
 			}
 			if err != nil {

@@ -1,4 +1,4 @@
-"""handover.py SPARE.PY VERB: runs a verb of spare.py on a host that is the working directory. See spare_test.go."""
+"""handover.py SPARE.PY VERB: runs a verb of spare.py with the working directory as its root. See spare_test.go."""
 from __future__ import annotations
 
 import http.server

@@ -13,7 +13,7 @@ import (
 const (
 	maxPreloads            = 4
 	maxPreloadedResources  = 2000
-	maxPreloadedBytes      = 1 << 20  // the manifest with its includes, roles and templates
+	maxPreloadedBytes      = 1 << 20  // the manifest with its includes, roles, templates and `vars_from` files
 	maxPreloadedValueBytes = 64 << 10 // the variable files of one host
 )
 

@@ -171,7 +171,7 @@ func TestOnlyAStalledConnectionLosesLogLines(t *testing.T) {
 	}
 }
 
-func TestCommitIsUnknownUnlessTheControllerHasIt(t *testing.T) {
+func TestHasCommitIsNoAfterADisconnect(t *testing.T) {
 	order, err := json.Marshal(wire.Order{Answer: &wire.Answer{HasCommit: model.Yes}})
 	must(t, err)
 	g, _ := accept(t, t.TempDir(), wire.Request{}, string(order))
