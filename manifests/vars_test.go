@@ -299,6 +299,7 @@ resources: [{probe: [{x: {int: "${var.map.a}", choice: "${var.map.a}"}}]}]`)
 // One text that defaults, an alias or for_each give to very many resources is no
 // bomb.
 func TestTooMuchText(t *testing.T) {
+	tier.RequireLong(t, "it loads huge manifests")
 	t.Parallel()
 	long := strings.Repeat("x", 1<<20)
 	for name, text := range map[string]string{

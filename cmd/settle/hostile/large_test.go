@@ -128,6 +128,7 @@ func BenchmarkLargestManifests(b *testing.B) {
 // The last resource has a mistake, which is a second problem if decoding goes on. The reference
 // to that resource is no mistake. With a large budget settle finds the mistake.
 func TestDecodingEndsWithTheBudget(t *testing.T) {
+	tier.RequireLong(t, "it loads huge manifests")
 	text := "- exec:\n  - defaults: {stdin: " + strings.Repeat("x", 1<<20) + "}\n  - first: {require: exec#last}\n" + repeat("  - r%d:\n", 300) + "  - last: {comand: x}\n"
 	refusedOnce(t, text, "too large to load")
 	t.Setenv("SETTLE_LARGE_MANIFEST", "1")
