@@ -30,16 +30,28 @@ func (s *Supervisor) isRetrying(h *holdState) bool {
 	return h.found.IsSticky && (s.run.Again || h.found.IsRetriedBy(s.run.Project.Whole))
 }
 
-// keepRetried returns the hold to store until a retry has succeeded. Its `again` is the present value, so that raising `again`
-// allows one attempt.
+// keepRetried returns the hold to store until a retry succeeds. It raises Hold.Again to the manifest's `again`, so that each
+// increase allows one attempt.
 func (s *Supervisor) keepRetried(h *holdState) *undo.Hold {
 	kept := h.found.Clone()
 	kept.Again = new(max(*cmp.Or(kept.Again, new(0)), s.run.Project.Whole.Again))
 	return kept
 }
 
-// finishRetries ends each sticky hold that this run has retried, unless the run was rolled back, or has failed or skipped a held
-// resource. failures are the holds of this run's failed changes.
+// hasAppliedFix reports whether the retry of h has succeeded.
+func (s *Supervisor) hasAppliedFix(ctx context.Context, h *holdState) bool {
+	if ctx.Err() != nil || s.isVerificationDeferred || s.run.Report().Undo != nil {
+		return false
+	}
+	if !s.run.Again && s.hasMissedChange(h) { // unlike --again, a higher `again` also lifts the hold for unselected resources
+		return false
+	}
+	return !slices.ContainsFunc(s.run.Walked.Results, func(o model.Result) bool {
+		return (o.Blocks() || o.Status == model.Failed) && h.found.Concerns(&o)
+	})
+}
+
+// finishRetries ends each sticky hold whose retry has succeeded. failures are the holds of this run's failed changes.
 func (s *Supervisor) finishRetries(ctx context.Context, failures undo.Holds) error {
 	if !slices.ContainsFunc(s.holds, s.isRetrying) {
 		return nil
@@ -48,8 +60,7 @@ func (s *Supervisor) finishRetries(ctx context.Context, failures undo.Holds) err
 		if !s.isRetrying(h) {
 			continue
 		}
-		isMissed := func(o model.Result) bool { return o.Blocks() && h.found.Concerns(&o) }
-		h.hasPassedRetry = s.run.Report().Undo == nil && !slices.ContainsFunc(s.run.Walked.Results, isMissed)
+		h.hasPassedRetry = s.hasAppliedFix(ctx, h)
 		if s.keep(h) == nil {
 			s.reportEnd(h)
 		} else {

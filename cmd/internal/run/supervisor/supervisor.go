@@ -27,6 +27,8 @@ type Supervisor struct {
 	inputs        initialInputs
 	refreshes     refreshLog
 	pruneBlocker  pruneBlockerCache
+
+	isVerificationDeferred bool // a later run decides whether to roll this run back
 }
 
 // New returns the Supervisor for a run whose state is open. Call Start next.

@@ -73,6 +73,7 @@ func (s *Supervisor) acceptOrUndo(ctx context.Context, answers []verdict.Answer)
 	for _, a := range weighed[coversNoChange] {
 		s.run.Note(a.ID+" is worse, and causes no undo, because the run has changed nothing that it covers", "settle undo rolls the run back")
 	}
+	s.isVerificationDeferred = len(weighed[defersVerification]) > 0
 	outcome := undo.VerdictGiven
 	if len(postponed)+len(weighed[defersVerification]) > 0 {
 		outcome = undo.VerdictPostponed

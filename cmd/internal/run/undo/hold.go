@@ -34,7 +34,7 @@ type Hold struct {
 	// IsSticky replaces the rules in lift.go by reviewSticky.
 	IsSticky bool `json:"sticky,omitempty"`
 	// Again is the manifest's `again` in the last apply before a sticky rollback. It is nil if only settle 0.8 or earlier
-	// had applied the manifest, and the next apply then sets it.
+	// had applied the manifest, and the next apply then sets it. An unsuccessful retry raises it to that run's value.
 	Again *int `json:"again,omitempty"`
 
 	IsOfLockOut bool             `json:"is_of_lock_out,omitempty"`

@@ -22,7 +22,7 @@ func (h *Hold) reviewSticky(o ReviewInput) (reason string) {
 	return "no held resource needs a change"
 }
 
-// IsRetriedBy reports whether h is sticky, and the manifest has increased `again` since the rollback.
+// IsRetriedBy reports whether h is sticky, and the manifest's `again` exceeds h.Again.
 func (h *Hold) IsRetriedBy(whole *model.Manifest) bool {
 	return h.Again != nil && whole.Again > *h.Again
 }

@@ -7,7 +7,8 @@ description: |
   With spare_port, a release drops no request. Without code, name the resources that bring the code in restart_on.
 
   settle undoes a run after which the program no longer answers, or does not run for five seconds. With port,
-  the five seconds count from its first answer. Without spare_port, a first answer just after patience may pass without them.
+  the five seconds count from its first answer.
+  Without spare_port, a program that first answers just after patience has expired may pass without running for five seconds.
   systemd starts the program again when it ends, and "settle check" reports a recent crash.
 
   The unit is app-NAME.service, and its output goes to the journal. The program can write only to /var/lib/app-NAME,
