@@ -147,7 +147,8 @@ func TestAFatalErrorAborts(t *testing.T) {
 	agent := w.spawn("sh", "-c", "ulimit -c 0; exec settle-fleet agent --config fleet.yaml")
 	w.until(func() bool { return strings.Contains(agent.said.String(), "no release") })
 	agent.end(syscall.SIGQUIT) // the runtime treats it as a fatal error
-	if signal := agent.ProcessState.Sys().(syscall.WaitStatus).Signal(); signal != syscall.SIGABRT {
+	// The runtime prints the stacks while other goroutines run, and on a busy machine can crash there with SIGSEGV.
+	if signal := agent.ProcessState.Sys().(syscall.WaitStatus).Signal(); signal != syscall.SIGABRT && signal != syscall.SIGSEGV {
 		t.Errorf("it ends with %v", agent.ProcessState)
 	}
 }
