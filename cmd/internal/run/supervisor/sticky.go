@@ -43,7 +43,8 @@ func (s *Supervisor) hasAppliedFix(ctx context.Context, h *holdState) bool {
 	if ctx.Err() != nil || s.isVerificationDeferred || s.run.Report().Undo != nil {
 		return false
 	}
-	if !s.run.Again && s.hasMissedChange(h) { // unlike --again, a higher `again` also lifts the hold for unselected resources
+	// Unlike --again, a higher `again` also lifts the hold for unselected resources.
+	if !s.run.Again && (s.hasMissedChange(h) || s.hasMissedRemoval(h)) {
 		return false
 	}
 	return !slices.ContainsFunc(s.run.Walked.Results, func(o model.Result) bool {
