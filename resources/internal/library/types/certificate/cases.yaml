@@ -31,7 +31,7 @@
     - certificate: [a: {names: [a], path: "@DIR@/a.crt", key: "@DIR@/a.key", key_bits: 3072}]
   verify: openssl x509 -in a.crt -noout -text | grep '3072 bit'
   then:
-    - {do: sed -i s/3072/4096/ settle.yaml, refused: does not have 4096 bits}
+    - {do: "sed -i 's/key_bits: 3072/key_bits: 4096/' settle.yaml", refused: does not have 4096 bits}
 
 - name: a key behind a closed directory
   machine: true
