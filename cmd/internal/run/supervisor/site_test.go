@@ -16,6 +16,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/run"
 	"github.com/settle-cm/settle/cmd/internal/run/lockout"
 	"github.com/settle-cm/settle/cmd/internal/run/scope"
+	"github.com/settle-cm/settle/cmd/internal/run/undo"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/engine"
@@ -33,6 +34,8 @@ var declarations = map[string]string{
 	"blocked": "exec: [reload: {command: cp conf live, refreshonly: true, subscribe: file#conf, require: exec#fail, undo: again}]",
 	"late":    "file: [keys: {path: keys, content: $V, require: exec#fail}]",
 	"seed":    "exec: [seed: {command: 'true', refreshonly: true, subscribe: file#motd, undo: skip, pins: [file#conf]}]",
+	"broken":  "exec: [deploy: {command: 'false', ignore_failure: true, undo: skip}]",
+	"deploy":  "exec: [deploy: {command: [sh, -c, 'printf $V >copy'], unless: grep -q $V copy, undo: rm copy}]",
 	"mkdir":   "exec: [mkdir: {command: 'true', before: file#conf, undo: skip}]",
 }
 
@@ -54,10 +57,22 @@ type site struct {
 	dir string
 }
 
+// undoSticky runs settle undo --sticky on the manifest of the last apply, and returns the result as apply does.
+func (s site) undoSticky() string {
+	s.t.Helper()
+	request := s.newRequest()
+	l := s.load(request)
+	end := request.RunUndo(s.t.Context(), l, silence{}, run.UndoRequest{Order: undo.Order{IsSticky: true}})
+	if end.Refused != nil || end.Unwritten != nil {
+		s.t.Fatal(end.Refused, end.Unwritten, l.Report.Problems)
+	}
+	return s.tell(&l.Report)
+}
+
 // apply runs a manifest of some words, which may also be flags, and tells what has come of it.
 func (s site) apply(words string) string {
 	s.t.Helper()
-	request := &run.Request{Mode: mode.Apply, StateDir: filepath.Join(s.dir, "state"), Keep: 1}
+	request := s.newRequest()
 	resources, declared := "resources:\n  - file: []\n", "checks:\n"
 	for word := range strings.FieldsSeq(words) {
 		switch name, value, _ := strings.Cut(word, "="); {
@@ -71,18 +86,28 @@ func (s site) apply(words string) string {
 			s.setFlag(request, name, value)
 		}
 	}
-	path := filepath.Join(s.dir, "settle.yaml")
-	if err := os.WriteFile(path, []byte("edition: 3\nname: site\nprune: true\n"+declared+resources), 0o600); err != nil {
+	if err := os.WriteFile(s.locateManifest(), []byte("edition: 3\nname: site\nprune: true\n"+declared+resources), 0o600); err != nil {
 		s.t.Fatal(err)
 	}
-	opts := request.LoadOptions(project.Values{})
-	opts.SupplyHosts = func(manifests.Source, *manifests.Inputs) *exit.Refusal { return nil }
-	l := scope.Load(s.t.Context(), path, opts)
-	request.Prepare(s.t.Context(), []*scope.Project{l})
+	l := s.load(request)
 	if end := request.Run(s.t.Context(), l, silence{}); end.Refused != nil || end.Unwritten != nil {
 		s.t.Fatal(end.Refused, end.Unwritten, l.Report.Problems)
 	}
 	return s.tell(&l.Report)
+}
+
+func (s site) locateManifest() string { return filepath.Join(s.dir, "settle.yaml") }
+
+func (s site) newRequest() *run.Request {
+	return &run.Request{Mode: mode.Apply, StateDir: filepath.Join(s.dir, "state"), Keep: 1}
+}
+
+func (s site) load(request *run.Request) *scope.Project {
+	opts := request.LoadOptions(project.Values{})
+	opts.SupplyHosts = func(manifests.Source, *manifests.Inputs) *exit.Refusal { return nil }
+	l := scope.Load(s.t.Context(), s.locateManifest(), opts)
+	request.Prepare(s.t.Context(), []*scope.Project{l})
+	return l
 }
 
 func (s site) setFlag(request *run.Request, name, value string) {

@@ -19,7 +19,11 @@ func tellStories(t *testing.T, stories []story) {
 			t.Parallel()
 			s, got := site{t, t.TempDir()}, ""
 			for words := range strings.SplitSeq(c.applies, " | ") {
-				got = s.apply(words)
+				if words == "undo --sticky" {
+					got = s.undoSticky()
+				} else {
+					got = s.apply(words)
+				}
 				t.Log(words, "->", got)
 			}
 			if got != c.want {

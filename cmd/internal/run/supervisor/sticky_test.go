@@ -1,0 +1,58 @@
+package supervisor_test
+
+import "testing"
+
+// No check detects that the second release of these histories is faulty. Applying that release once more therefore shows
+// whether the hold has ended.
+const (
+	released = "site conf=good1 motd=a | site conf=good2 motd=b | undo --sticky | "
+	repeated = " | site conf=good2 motd=b"
+	deployed = "site conf=good deploy=v1 | site conf=good deploy=v2 | undo --sticky | "
+	pruned   = "site conf=good extra=a | site conf=good | undo --sticky | "
+
+	stillHeld = "conf=good1 motd=a; held file#conf, file#motd"
+)
+
+func TestWhatEndsAStickyHold(t *testing.T) {
+	tellStories(t, []story{
+		{"--again", released + "site conf=good3 motd=b --again" + repeated, "conf=good2 motd=b"},
+		{"a higher again", released + "site conf=good3 motd=b again=1" + repeated, "conf=good2 motd=b"},
+		{"a revert of all held resources", released + "site conf=good1 motd=a" + repeated, "conf=good2 motd=b"},
+		{"a deletion of all held resources", released + "site extra=a" + repeated, "conf=good2 motd=b"},
+		{"--again for a command", deployed + "site conf=good deploy=v3 --again | site conf=good deploy=v2", "conf=good copy=v2"},
+		{"declaring a removed resource again", pruned + "site conf=good extra=a | site conf=good", "conf=good"},
+		{
+			"--again with --only, for the selected resource alone", released + "site conf=good2 motd=b --again --only=file#motd" + repeated,
+			"conf=good1 motd=b; held file#conf",
+		},
+	})
+}
+
+func TestWhatKeepsAStickyHold(t *testing.T) {
+	tellStories(t, []story{
+		{"an edit of another held resource", released + "site conf=good2 motd=c", stillHeld},
+		{"a revert of one held resource", released + "site conf=good2 motd=a", stillHeld},
+		{"a new connected resource", released + "site conf=good2 motd=b copy=a", stillHeld},
+		{"the fix without --again", released + "site conf=good3 motd=b", stillHeld},
+		{"a plan with --again", released + "site conf=good3 motd=b --again --plan" + repeated, stillHeld},
+		{"a fix that is rolled back", released + "site conf=bad motd=b --again" + repeated, stillHeld},
+		{"an again that has had its retry", released + "site conf=bad motd=b again=1 | site conf=good2 motd=b again=1", stillHeld},
+		{
+			"an again that was raised before the undo", "site conf=good1 | site conf=good2 again=1 | undo --sticky | site conf=good2 again=1",
+			"conf=good1; held file#conf",
+		},
+		{
+			"a higher again with --only for another resource",
+			released + "site conf=good2 motd=b extra=a again=1 --only=file#extra | site conf=good2 motd=b extra=a again=1",
+			"conf=good1 extra=a motd=a; held file#conf, file#motd",
+		},
+		{
+			"a fix whose failure is ignored", deployed + "site conf=good broken --again | site conf=good deploy=v2",
+			"conf=good; held exec#deploy",
+		},
+		{
+			"a higher again with --only, if a removal is held", pruned + "site conf=good again=1 --only=file#conf | site conf=good again=1",
+			"conf=good extra=a; held file#extra",
+		},
+	})
+}
