@@ -34,7 +34,7 @@ var declarations = map[string]string{
 	"blocked": "exec: [reload: {command: cp conf live, refreshonly: true, subscribe: file#conf, require: exec#fail, undo: again}]",
 	"late":    "file: [keys: {path: keys, content: $V, require: exec#fail}]",
 	"seed":    "exec: [seed: {command: 'true', refreshonly: true, subscribe: file#motd, undo: skip, pins: [file#conf]}]",
-	"broken":  "exec: [deploy: {command: 'false', ignore_failure: true, undo: skip}]",
+	"failing": "exec: [deploy: {command: 'false', ignore_failure: $V, undo: skip}]",
 	"deploy":  "exec: [deploy: {command: [sh, -c, 'printf $V >copy'], unless: grep -q $V copy, undo: rm copy}]",
 	"mkdir":   "exec: [mkdir: {command: 'true', before: file#conf, undo: skip}]",
 }

@@ -10,8 +10,7 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// A sticky hold must outlast an attempt to apply its fix that does not succeed. Otherwise reverting that fix would deploy the
-// rolled-back release again.
+// A sticky hold stays if its fix fails. Otherwise, reverting the fix would deploy the rolled-back release again.
 
 const againFlagGiven = "--again was given"
 
@@ -30,8 +29,8 @@ func (s *Supervisor) isRetrying(h *holdState) bool {
 	return h.found.IsSticky && (s.run.Again || h.found.IsRetriedBy(s.run.Project.Whole))
 }
 
-// keepRetried returns the hold to store until a retry succeeds. It raises Hold.Again to the manifest's `again`, so that each
-// increase allows one attempt.
+// keepRetried returns the hold to store until a retry succeeds. It raises Hold.Again to the manifest's `again`, so that a
+// timer does not repeat a failed fix.
 func (s *Supervisor) keepRetried(h *holdState) *undo.Hold {
 	kept := h.found.Clone()
 	kept.Again = new(max(*cmp.Or(kept.Again, new(0)), s.run.Project.Whole.Again))
@@ -43,13 +42,11 @@ func (s *Supervisor) hasAppliedFix(ctx context.Context, h *holdState) bool {
 	if ctx.Err() != nil || s.isVerificationDeferred || s.run.Report().Undo != nil {
 		return false
 	}
-	// Unlike --again, a higher `again` also lifts the hold for unselected resources.
-	if !s.run.Again && (s.hasMissedChange(h) || s.hasMissedRemoval(h)) {
+	// A higher `again` ends the whole hold, so the run must have applied every held change and removal.
+	if h.found.IsRetriedBy(s.run.Project.Whole) && (s.hasMissedChange(h) || s.hasMissedRemoval(h)) {
 		return false
 	}
-	return !slices.ContainsFunc(s.run.Walked.Results, func(o model.Result) bool {
-		return (o.Blocks() || o.Status == model.Failed) && h.found.Concerns(&o)
-	})
+	return !slices.ContainsFunc(s.run.Walked.Results, func(o model.Result) bool { return o.Blocks() && h.found.Concerns(&o) })
 }
 
 // finishRetries ends each sticky hold whose retry has succeeded. failures are the holds of this run's failed changes.

@@ -20,6 +20,10 @@ func TestWhatEndsAStickyHold(t *testing.T) {
 		{"a revert of all held resources", released + "site conf=good1 motd=a" + repeated, "conf=good2 motd=b"},
 		{"a deletion of all held resources", released + "site extra=a" + repeated, "conf=good2 motd=b"},
 		{"--again for a command", deployed + "site conf=good deploy=v3 --again | site conf=good deploy=v2", "conf=good copy=v2"},
+		{
+			"--again, although a held command fails with ignore_failure",
+			deployed + "site conf=good failing=true --again | site conf=good deploy=v2", "conf=good copy=v2",
+		},
 		{"declaring a removed resource again", pruned + "site conf=good extra=a | site conf=good", "conf=good"},
 		{
 			"--again with --only, for the selected resource alone", released + "site conf=good2 motd=b --again --only=file#motd" + repeated,
@@ -46,9 +50,11 @@ func TestWhatKeepsAStickyHold(t *testing.T) {
 			released + "site conf=good2 motd=b extra=a again=1 --only=file#extra | site conf=good2 motd=b extra=a again=1",
 			"conf=good1 extra=a motd=a; held file#conf, file#motd",
 		},
+		{"a fix that fails", deployed + "site conf=good failing=false --again | site conf=good deploy=v2", "conf=good; held exec#deploy"},
 		{
-			"a fix whose failure is ignored", deployed + "site conf=good broken --again | site conf=good deploy=v2",
-			"conf=good; held exec#deploy",
+			"a higher again with --again and --only",
+			released + "site conf=good3 motd=b again=1 --again --only=file#motd | site conf=good2 motd=c again=1",
+			"conf=good1 motd=b; held file#conf, file#motd",
 		},
 		{
 			"a higher again with --only, if a removal is held", pruned + "site conf=good again=1 --only=file#conf | site conf=good again=1",

@@ -31,7 +31,7 @@ type Hold struct {
 	// change, and from the end of the latest run. The two differ if a command rewrites a tracked file, such as a lock file.
 	Inputs TrackedInputs `json:"tracked_inputs,omitempty"`
 
-	// IsSticky replaces the rules in lift.go by reviewSticky.
+	// IsSticky is set by `settle undo --sticky`. Review then calls reviewSticky instead of endRules.
 	IsSticky bool `json:"sticky,omitempty"`
 	// Again is the manifest's `again` in the last apply before a sticky rollback. It is nil if only settle 0.8 or earlier
 	// had applied the manifest, and the next apply then sets it. An unsuccessful retry raises it to that run's value.

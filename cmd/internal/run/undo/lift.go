@@ -26,8 +26,7 @@ type ReviewInput struct {
 // Review decides whether the current manifest and plan end the hold, and returns the reason as a message fragment. If the
 // hold continues, Review updates it and returns "". The caller handles --again.
 //
-// After the run, saveHolds in ../supervisor/holds.go deletes an ended hold, unless other runs still need it as protection
-// from a lockout.
+// After the run, Supervisor.keep in ../supervisor/hold.go decides whether to delete an ended hold.
 func (h *Hold) Review(o ReviewInput) (reason string) {
 	if h.IsSticky {
 		return h.reviewSticky(o)
