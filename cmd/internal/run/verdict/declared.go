@@ -41,7 +41,7 @@ func (j *Judge) runDeclaredChecks(ctx context.Context, getsTries func(id string)
 }
 
 // runConcurrently runs the checks of different instances at the same time, if their types allow it. Other checks may share
-// a scratch file, and so pass wrongly. It runs nothing if there is only one such instance.
+// a scratch file, and so pass wrongly. runConcurrently runs nothing if only one instance allows it.
 func (j *Judge) runConcurrently(ctx context.Context, answers []Answer) {
 	var instances []string
 	queues := map[string][]*Answer{}

@@ -59,7 +59,7 @@ fail_without_answer() {
   fail "$unit has not answered with a status below 500 since its start; see journalctl -u $unit"
 }
 
-# Like wait_steady, from the first answer. It fails until that answer, so that settle retries it: a passed check is not repeated.
+# Like wait_steady, but counts from the first answer. It fails until then, because settle retries only failed checks.
 # After the patience, a missing answer is left to the check "answers".
 wait_steady_after_answer() {
   local first deadline

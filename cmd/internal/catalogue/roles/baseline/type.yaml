@@ -134,7 +134,7 @@ resources:
       - python3-systemd: {} # fail2ban reads the journal with it
       - fail2ban: {}
 
-  # Ubuntu's cloud images have a system group admin. A new account joins a system group of its name only if it is declared.
+  # Ubuntu's cloud images have a system group admin. A new account joins a system group with its name only if that group is declared.
   - group:
       - admin: {when: 'host.distribution == "ubuntu" && "admin" in keys(var.admins)', keep: true}
   # The admins get in before sshd closes any other way.
