@@ -34,7 +34,16 @@ for n in 1 2 3; do
 		/usr/sbin/sshd -D -o ListenAddress=127.0.0.1$n -o AuthorizedKeysFile=/etc/ssh/test_keys -o KexAlgorithms=curve25519-sha256
 done`
 
+// resetNodes gives each example hosts without state or credentials. It moves the previous files instead of deleting them,
+// so that the final search for signing keys covers them too.
+const resetNodes = `for dir in /hosts/*/etc/choria /hosts/*/var/lib/settle; do
+	find $dir -mindepth 1 -maxdepth 1 -exec mv -t "$(mktemp -d $dir.XXXXXX)" {} +
+done`
+
 var nodes = []string{"node1.example.net", "node2.example.net", "node3.example.net"}
+
+// remark matches a note or a warning.
+var remark = regexp.MustCompile(`(?i)\b(note|warning):`)
 
 func must[T any](value T, err error) T {
 	if err != nil {
@@ -71,7 +80,10 @@ func TestEnrolling(t *testing.T) {
 		{"ed25519", "server.seed", "server.jwt", e.verifyToken},
 	} {
 		t.Run(model.name, func(t *testing.T) {
-			e.expect(t, applies[i], 0, model.credential+" written")
+			e.Shell(t, resetNodes)
+			if out, code := e.asOperator(t, applies[i]); code != 0 || !strings.Contains(out, model.credential+" written") || remark.MatchString(out) {
+				t.Fatalf("the first apply exits %d, and must write %s without a note or warning:\n%s", code, model.credential, out)
+			}
 			keys := map[string]bool{}
 			for _, host := range nodes {
 				model.verify(t, host)
