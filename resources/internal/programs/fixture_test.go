@@ -21,6 +21,7 @@ import (
 	"github.com/settle-cm/settle/model/secret"
 	"github.com/settle-cm/settle/providers/proc"
 	"github.com/settle-cm/settle/resources"
+	"github.com/settle-cm/settle/resources/internal/programs"
 )
 
 func TestMain(m *testing.M) {
@@ -94,6 +95,7 @@ func runRows(t *testing.T, steps func(*fixture), rows []row) {
 		t.Run(r.name, func(t *testing.T) {
 			f := &fixture{row: r, t: t, dir: t.TempDir()}
 			t.Chdir(f.dir)
+			t.Cleanup(programs.ResetWatches) // all rows use the object thing#a
 			steps(f)
 			calls, _ := os.ReadFile(f.dir + "/calls")
 			got := strings.ReplaceAll(f.transcript.String(), f.dir, "DIR") + "calls: [" + strings.TrimSuffix(string(calls), ";") + "]"

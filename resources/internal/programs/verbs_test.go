@@ -134,7 +134,7 @@ func TestHealth(t *testing.T) {
 func TestRestartsAreExcusedUnlessTheObjectWasDown(t *testing.T) {
 	runRows(t, func(f *fixture) {
 		f.typeKeys, f.after = "health: true", "present @note=watched:${SETTLE_WATCHED-no}"
-		f.must(f.read("'DIR': {}")) // a unique name, because the process remembers the health of each object
+		f.load()
 		f.thing.ReadSigns(f.t.Context())
 		f.converge(f.loaded[0].Spec)
 	}, []row{
