@@ -10,8 +10,8 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// A sticky hold stays if its fix fails without `ignore_failure`. If the hold ended, reverting the fix would deploy the
-// rolled-back release again.
+// A sticky hold stays if its fix is rolled back, or if a held resource fails without `ignore_failure`. If the hold ended,
+// reverting the fix would deploy the rolled-back release again.
 
 const againFlagGiven = "--again was given"
 
