@@ -34,8 +34,8 @@ for n in 1 2 3; do
 		/usr/sbin/sshd -D -o ListenAddress=127.0.0.1$n -o AuthorizedKeysFile=/etc/ssh/test_keys -o KexAlgorithms=curve25519-sha256
 done`
 
-// resetNodes empties the hosts' directories for state and credentials, so that the next example starts on new hosts. It
-// moves the files instead of deleting them, so that the final search for signing keys covers them too.
+// resetNodes empties each host's state and credential directories, so that the next example enrolls the hosts from
+// scratch. It moves the files instead of deleting them, so that the final search for signing keys covers them too.
 const resetNodes = `for dir in /hosts/*/etc/choria /hosts/*/var/lib/settle; do
 	find $dir -mindepth 1 -maxdepth 1 -exec mv -t "$(mktemp -d $dir.XXXXXX)" {} +
 done`
