@@ -141,8 +141,8 @@ func TestEdges(t *testing.T) {
 }
 
 // A manifest that only repeats itself must be refused before it is written out.
+// The test is not parallel, because it counts the allocations of the whole process.
 func TestAliasBombIsCheap(t *testing.T) {
-	t.Parallel()
 	var before, after runtime.MemStats
 	runtime.ReadMemStats(&before)
 	if m, _ := load("m.yaml", files(t, "bad")["yaml-alias-bomb.yaml"]); m != nil {
