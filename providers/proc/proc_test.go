@@ -251,8 +251,8 @@ func TestZombieIsNotAlive(t *testing.T) {
 	}
 }
 
+// TestUmaskIsSet is not parallel, because it changes the umask of the whole process.
 func TestUmaskIsSet(t *testing.T) {
-	t.Parallel()
 	mine := syscall.Umask(0o22)
 	syscall.Umask(mine)
 	for _, umask := range []int{0, 0o22, 0o77, 0o123} {
