@@ -87,7 +87,13 @@ func forkUmask(umask int, program string, argv []string, attr *syscall.ProcAttr)
 	alone := false
 	go func() {
 		defer close(done)
-		runtime.LockOSThread() // never unlocked: the thread ends with the goroutine
+		runtime.LockOSThread() // left locked, so that the thread ends with the goroutine
+		// Avoid the main thread: it never ends, and /proc/self/status would keep showing the command's umask.
+		if syscall.Gettid() == syscall.Getpid() {
+			defer runtime.UnlockOSThread()
+			pid, err = forkUmask(umask, program, argv, attr)
+			return
+		}
 		if syscall.Unshare(syscall.CLONE_FS) != nil {
 			alone = true // some containers forbid it
 			return
