@@ -89,6 +89,7 @@ func forkUmask(umask int, program string, argv []string, attr *syscall.ProcAttr)
 		defer close(done)
 		runtime.LockOSThread() // left locked, so that the thread ends with the goroutine
 		// Avoid the main thread: it never ends, and /proc/self/status would keep showing the command's umask.
+		// While this goroutine holds the main thread, the next goroutine runs on another thread.
 		if syscall.Gettid() == syscall.Getpid() {
 			defer runtime.UnlockOSThread()
 			pid, err = forkUmask(umask, program, argv, attr)

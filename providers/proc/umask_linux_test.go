@@ -17,6 +17,7 @@ func TestUmaskOfCommandDoesNotReachMainThread(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+	// An earlier test may already have left 0123 on the main thread.
 	if after := readMainUmask(t); after != before || after == "0123" {
 		t.Errorf("the main thread's umask was %s, and is %s", before, after)
 	}
