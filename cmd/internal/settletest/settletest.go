@@ -166,13 +166,25 @@ until "$@"; do
 done
 `
 
-// build makes the folder dir with the program and waitfor in it.
+// withtty is a program for scripts. It runs a command with standard error on the terminal that testscript's `ttyin` opens.
+// testscript closes that terminal without reading it to the end, so `ttyout` can lack the last lines. withtty therefore
+// writes more padding than a terminal buffers: that write returns only after testscript has read the command's output.
+const withtty = `#!/bin/sh
+"$@" 2>/dev/tty
+code=$?
+printf '%262144s' '' >/dev/tty
+exit $code
+`
+
+// build makes the folder dir with the program, waitfor and withtty in it.
 func build(dir string, race bool) error {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return err
 	}
-	if err := os.WriteFile(filepath.Join(dir, "waitfor"), []byte(waitfor), 0o755); err != nil {
-		return err
+	for name, script := range map[string]string{"waitfor": waitfor, "withtty": withtty} {
+		if err := os.WriteFile(filepath.Join(dir, name), []byte(script), 0o755); err != nil {
+			return err
+		}
 	}
 	buildProgram := executable.Build
 	if race {

@@ -38,10 +38,12 @@ func TestMain(m *testing.M) { settletest.MainWithBoth(m) }
 //	                              holds these values, e.g. resources.0.status=changed
 //	waitfile FILE                 wait at most a minute until FILE exists
 //
-// The programs that a script starts find one more on PATH:
+// The programs that a script starts find two more on PATH:
 //
 //	waitfor COMMAND [ARG…]        run the command again and again until it succeeds,
 //	                              for at most a minute
+//	withtty COMMAND [ARG…]        run the command with standard error on the terminal of
+//	                              ttyin; without it, ttyout can lack the last lines
 //
 // A script with the line "[!long] skip" runs only in the long tier, or when -run selects it.
 //
