@@ -168,7 +168,8 @@ done
 
 // withtty is a program for scripts. It runs a command with standard error on the terminal that testscript's `ttyin` opens.
 // testscript closes that terminal without reading it to the end, so `ttyout` can lack the last lines. withtty therefore
-// writes more padding than a terminal buffers: that write returns only after testscript has read the command's output.
+// writes more spaces than fit in the terminal's buffer: that write returns only after testscript has read the command's
+// output. `ttyout` then ends in spaces.
 const withtty = `#!/bin/sh
 "$@" 2>/dev/tty
 code=$?

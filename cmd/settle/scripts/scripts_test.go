@@ -43,7 +43,7 @@ func TestMain(m *testing.M) { settletest.MainWithBoth(m) }
 //	waitfor COMMAND [ARG…]        run the command again and again until it succeeds,
 //	                              for at most a minute
 //	withtty COMMAND [ARG…]        run the command with standard error on the terminal of
-//	                              ttyin; without it, ttyout can lack the last lines
+//	                              ttyin, and wait until testscript has read that output
 //
 // A script with the line "[!long] skip" runs only in the long tier, or when -run selects it.
 //
