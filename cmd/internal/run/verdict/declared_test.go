@@ -168,8 +168,9 @@ func TestChecksRunAloneUnlessTheirOwnTypeIsParallel(t *testing.T) {
 
 func TestAtMostFourInstancesRunAtOnce(t *testing.T) {
 	// The first three instances block until the last instance runs, so the others have to share the fourth slot.
+	// The last instance opens all pipes before it closes any, so that four checks overlap in whatever order they start.
 	const manifest = `resources: [pair: [a: {one: "cat fifo"}, b: {one: "cat fifo2"}, c: {one: "cat fifo3"}, d: {}, e: {},
-  f: {one: "echo >fifo; echo >fifo2; echo >fifo3"}]]
+  f: {one: "exec 3>fifo 4>fifo2 5>fifo3"}]]
 checks: {pipes: mkfifo fifo2 fifo3}`
 	if got, most := runPairs(t.Context(), t, newFIFODir(t), manifest, ""); strings.Count(got, "passed 1") != 13 || most != 4 {
 		t.Errorf("got %s; %d at once", got, most)
