@@ -33,7 +33,7 @@ var targets = []target{
 	against("guides", settled, released, 1),
 	against("guides-ssh", settled, released, 1),
 	againstRelease("guides-validate", 1, "one host", 1),
-	againstRelease("guides-validate", 5, "five hosts", 0.6), // set to 1 after the release of 0.9.0
+	againstRelease("guides-validate", 5, "five hosts", 1),
 	most("guides-check", 0, "seconds", wall, 1),
 	against("library", settled, oneOfEach, 2.5),
 	against("ssh", settled, sshLogins, 1.3),
