@@ -106,7 +106,7 @@ func signalEscaped(int, string, syscall.Signal) {}
 
 // describeHolders names the processes that hold the pipe whose read end is fd. On
 // macOS the system does not tell.
-func describeHolders(int, int) string { return "a process" }
+func describeHolders(int) string { return "a process" }
 
 // StartTime returns when a process started: not known here.
 func StartTime(int) (uint64, bool) { return 0, false }

@@ -91,7 +91,7 @@ func listPIDs() []int {
 
 // describeHolders names the processes that hold the pipe whose read end is fd. On
 // macOS the system does not tell.
-func describeHolders(fd, leader int) string {
+func describeHolders(fd int) string {
 	var st syscall.Stat_t
 	if syscall.Fstat(fd, &st) != nil {
 		return "a process"
@@ -99,7 +99,7 @@ func describeHolders(fd, leader int) string {
 	pipe := fmt.Sprintf("pipe:[%d]", st.Ino)
 	var names []string
 	for _, pid := range listPIDs() {
-		if pid != leader && hasOpen(pid, pipe) {
+		if hasOpen(pid, pipe) && isLeftBehind(pid) {
 			comm, _ := os.ReadFile(fmt.Sprintf("/proc/%d/comm", pid))
 			names = append(names, fmt.Sprintf("%s (pid %d)", quoteWord(strings.TrimSpace(string(comm))), pid))
 		}
@@ -111,6 +111,14 @@ func describeHolders(fd, leader int) string {
 		names = append(names[:3], fmt.Sprintf("%d more", len(names)-3))
 	}
 	return strings.Join(names, ", ")
+}
+
+// isLeftBehind reports whether a process exists and is no child of settle. A process that a command has left behind is
+// never a child of settle, because init adopts it. A child may be another command that is starting: between fork and exec,
+// it has settle's name and a copy of all of settle's descriptors, including the pipes of other commands.
+func isLeftBehind(pid int) bool {
+	s, ok := readStat(pid)
+	return ok && s.parent != os.Getpid()
 }
 
 func hasOpen(pid int, file string) bool {

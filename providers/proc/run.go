@@ -303,7 +303,7 @@ func (p *process) finish() (e model.Exit, err error) {
 func (p *process) abandonPipe(fd int) string {
 	who := "a process"
 	if !p.c.Sensitive {
-		who = describeHolders(fd, p.pid)
+		who = describeHolders(fd)
 	}
 	text := fmt.Sprintf("left running in the background: %s; it holds the output, and what it writes from now on is dropped", who)
 	if p.c.Redact != nil {
