@@ -1,6 +1,7 @@
 package origins
 
 import (
+	"archive/zip"
 	"bytes"
 	"maps"
 	"os"
@@ -29,6 +30,7 @@ func TestEachReleasedCatalogueHasTheRoleThatWasCopied(t *testing.T) {
 		"sha256:1836e04b5808f67c96c7d2f73467623ce90e5511ebb3c9a56d6e7ccecdbb6567", // by 0.6.0
 		"sha256:3c6bc40db9a4ae87401a3a66c3bf167248f422b2abb103d7dfbd43f980c98898", // by 0.7.0
 		"sha256:3c6bc40db9a4ae87401a3a66c3bf167248f422b2abb103d7dfbd43f980c98898", // by 0.8.0
+		"sha256:077fd24b01857e8be81cd2514e34e5243c246699f1262bcc5a6cf80380cbe707", // by 0.9.0
 	}
 	var kept []string
 	for _, roles := range catalogue.ListReleased() {
@@ -36,6 +38,8 @@ func TestEachReleasedCatalogueHasTheRoleThatWasCopied(t *testing.T) {
 		must(t, err)
 		kept = append(kept, files.sum())
 	}
+	slices.Sort(kept) // the archives are not in the order of their releases: 0.10.0.zip precedes 0.5.0.zip
+	slices.Sort(recorded)
 	if !slices.Equal(kept, recorded) {
 		t.Errorf("the role job has the checksums %q, want %q", kept, recorded)
 	}
@@ -43,8 +47,11 @@ func TestEachReleasedCatalogueHasTheRoleThatWasCopied(t *testing.T) {
 
 func TestARoleOfAReleaseIsMerged(t *testing.T) {
 	requireGit(t)
+	release, err := zip.OpenReader("../../catalogue/released/0.5.0.zip")
+	must(t, err)
+	defer release.Close()
 	p := newProject(t, "job")
-	files, err := openRoles(catalogue.ListReleased()[0], "").open("job")
+	files, err := openRoles(release, "").open("job")
 	must(t, err)
 	const unit = "templates/service.j2"
 	files[unit] = file{bytes.ReplaceAll(files[unit].data, []byte("[Service]\n"), []byte("[Service]\nNice=10\n")), plainMode}

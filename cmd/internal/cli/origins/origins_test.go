@@ -65,6 +65,17 @@ func TestAnOlderSettleKeepsALaterCopy(t *testing.T) {
 	}
 }
 
+func TestVersionsAreComparedAsNumbers(t *testing.T) {
+	ascending := []string{"0.1.0", "0.9.0", "0.9.9", "0.9.10", "0.10.0", "1.0.0"}
+	for i, a := range ascending {
+		for j, b := range ascending {
+			if got := isLater(a, b); got != (i > j) {
+				t.Errorf("isLater(%s, %s) is %t", a, b, got)
+			}
+		}
+	}
+}
+
 func TestAKilledUpdateIsCompleted(t *testing.T) {
 	renames := [][2]string{{"job", staging + "/old/job"}, {staging + "/new/job", "job"}}
 	for done := range len(renames) + 1 {
