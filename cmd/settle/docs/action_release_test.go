@@ -163,8 +163,11 @@ func TestReleaseNotesAreTheSectionOfTheVersion(t *testing.T) {
 		t.Fatal(err)
 	}
 	put(".packaging/notes", string(script))
-	put("CHANGELOG.md", "# Changelog\n\n## Unreleased\n\n- new\n\n## 1.2.3 (2026-12-01)\n\n### Added\n\n- a thing\n\n## 1.2.2\n\n## 1.2.1\n\n- old\n")
-	for version, want := range map[string]string{"v1.2.3": "### Added\n\n- a thing\n", "1.2.1": "- old\n", "1.2.2": "", "1.2": ""} {
+	put("CHANGELOG.md", "# Changelog\n\n## Unreleased\n\n- new\n\n## 1.2.3 (2026-12-01)\n\n### Added\n\n- a thing\n\n## 1.2.2\n\n## 1.2.1\n\n- old\n"+
+		"\n## 0.10.0\n\n- ten\n\n## 0.1.0\n\n- one\n")
+	for version, want := range map[string]string{
+		"v1.2.3": "### Added\n\n- a thing\n", "1.2.1": "- old\n", "1.2.2": "", "1.2": "", "0.10.0": "- ten\n", "0.1.0": "- one\n", "0.1": "",
+	} {
 		got, err := exec.Command(filepath.Join(dir, ".packaging", "notes"), version).Output()
 		if string(got) != want || (err == nil) != (want != "") {
 			t.Errorf("notes %s prints %q, %v; want %q", version, got, err, want)

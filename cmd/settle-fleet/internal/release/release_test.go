@@ -243,7 +243,17 @@ func TestSatisfiesSettle(t *testing.T) {
 	for _, c := range []struct {
 		version, minimum string
 		want             bool
-	}{{"0.3.0", ">=0.3", true}, {"0.2.9", ">=0.3", false}, {"1.0.0-rc1", ">=1", true}, {"0.3", "", true}, {"what", ">=0.1", false}, {"0.10.0", ">=0.9", true}} {
+	}{
+		{"0.3.0", ">=0.3", true},
+		{"0.2.9", ">=0.3", false},
+		{"1.0.0-rc1", ">=1", true},
+		{"0.3", "", true},
+		{"what", ">=0.1", false},
+		{"0.10.0", ">=0.9", true},
+		{"0.10.0-rc1", ">=0.4", true},
+		{"0.9.0", ">=0.10", false},
+		{"0.1.0", ">=0.10", false},
+	} {
 		if err := CheckMinimum(c.minimum); err != nil || SatisfiesSettle(c.version, c.minimum) != c.want {
 			t.Errorf("%s %s: %v", c.version, c.minimum, err)
 		}
