@@ -244,6 +244,7 @@ func (c *command) decodeGuardCommands(b *model.Body) {
 			c.guards.Commands = append(c.guards.Commands, model.Guard{Property: property, Command: text.filled, Argv: argv})
 			c.guardTexts = append(c.guardTexts, text)
 		}
+		c.warnOfOptionAsGuard(b, property)
 	}
 }
 

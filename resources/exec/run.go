@@ -55,6 +55,7 @@ func (c *command) decide(ctx context.Context, ask model.Ask) (model.Decision, er
 	}
 	guards.RunGuard = func(ctx context.Context, g model.Guard) (int, error) { return c.runGuard(ctx, who, g) }
 	d, err := guards.Decide(ctx, ask)
+	d.Notes = append(d.Notes, c.noteWordsAsGuards(ask, &d, who)...)
 	if err != nil {
 		return d, c.redactError(adviseShell(d.Guards, err))
 	}
