@@ -5,6 +5,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"strings"
 
 	"github.com/settle-cm/settle/providers/files"
 	"github.com/settle-cm/settle/providers/replace"
@@ -39,6 +40,9 @@ func newOutputFile(path string) (*outputFile, error) {
 	info, err := os.Stat(path)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
+		if err = makeParents(path); err != nil {
+			return nil, err
+		}
 		return newReplacement(path, FollowLinks(path), 0o666)
 	case err != nil:
 		return nil, err
@@ -64,6 +68,31 @@ func newOutputFile(path string) (*outputFile, error) {
 		return nil, s.close(err)
 	}
 	return s, nil
+}
+
+// makeParents creates the missing directories above path. Unlike os.MkdirAll, it does not let a symlink of another user
+// lead root into a directory that this user does not own.
+func makeParents(path string) error {
+	dir, base := filepath.Split(path) // filepath.Dir would resolve ".." without regard to symlinks
+	dir = strings.TrimRight(dir, "/"+string(filepath.Separator))
+	if dir == "" || base == "" {
+		return nil
+	}
+	if _, err := os.Lstat(dir); !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	if err := makeParents(dir); err != nil {
+		return err
+	}
+	pinned, release, err := files.Pin(dir)
+	if err != nil {
+		return err
+	}
+	defer release()
+	if err := os.Mkdir(pinned, 0o777); !errors.Is(err, fs.ErrExist) { // another run may have created it meanwhile
+		return err
+	}
+	return nil
 }
 
 // newReplacement opens a new file beside the target that a path leads to, unless a link of
