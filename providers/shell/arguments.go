@@ -90,6 +90,10 @@ func findExecuted(file syntax.Node) map[string]bool {
 	return names
 }
 
+// programInVariable is the name that a shelltext.Reader returns for a variable before -c. It may be a shell, as in $SHELL -c,
+// or a compiler, as in $CC -c.
+const programInVariable = "a shell"
+
 // refuseShellText refuses an argument that another shell reads as text.
 func (w *walker) refuseShellText(i int, front string) *reason {
 	program := w.reader(i, strings.TrimLeft(front, `"'`))
@@ -97,6 +101,9 @@ func (w *walker) refuseShellText(i int, front string) *reason {
 		return nil
 	}
 	_, way := shelltext.Advise(program, "EXPR") // the place serves every resource with this text
+	if program == programInVariable {
+		way = "write RAW if the value is several arguments, such as flags for $CC; for a shell, " + way
+	}
 	return &reason{inText.where, way}
 }
 

@@ -5,6 +5,7 @@ package shell
 
 import (
 	"errors"
+	"slices"
 	"strings"
 
 	"github.com/settle-cm/settle/model"
@@ -42,7 +43,7 @@ func Warnings(text string, _ []model.Placeholder) []model.Advice {
 		return nil
 	}
 	stops := (strings.Contains(text, "set") || strings.Contains(text, "pipefail")) && stopsOnError().MatchString(text)
-	text = stripQuoted(text)
+	text = stripQuoted(stripHeredocs(text))
 	var warnings []model.Advice
 	if !strings.Contains(text, "<<") { // the text of a here-document is data
 		warnings = model.WarnOfLookalikes(text)
@@ -61,6 +62,31 @@ func Warnings(text string, _ []model.Placeholder) []model.Advice {
 		warnings = append(warnings, model.Advice{Message: "only the last command of a pipe decides whether it failed", Suggestion: "set shell: [/bin/bash, -euo, pipefail, -c]"})
 	}
 	return warnings
+}
+
+// heredocOperator matches the operator of a here-document. Its groups are the - of <<-, and the delimiter.
+var heredocOperator = model.Pattern(`(?:^|[^<])<<(-?)[ \t]*('[^']+'|"[^"]+"|[^\s<>|&;()'"]+)`)
+
+// stripHeredocs returns a text without the bodies of its here-documents, which are data. If a delimiter never follows, the
+// << is probably quoted or arithmetic, and the rest of the text is kept.
+func stripHeredocs(text string) string {
+	if !strings.Contains(text, "<<") {
+		return text
+	}
+	var kept []string
+	for rest := strings.Split(text, "\n"); len(rest) > 0; {
+		line := rest[0]
+		kept, rest = append(kept, line), rest[1:]
+		for _, m := range heredocOperator().FindAllStringSubmatch(line, -1) {
+			delimiter, allowsTabs := strings.Trim(m[2], `'"\`), m[1] != ""
+			end := slices.IndexFunc(rest, func(l string) bool { return l == delimiter || allowsTabs && strings.TrimLeft(l, "\t") == delimiter })
+			if end < 0 {
+				return strings.Join(append(kept, rest...), "\n")
+			}
+			rest = rest[end+1:]
+		}
+	}
+	return strings.Join(kept, "\n")
 }
 
 // stripQuoted returns a text without comments and without the content of quotes,

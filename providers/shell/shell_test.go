@@ -49,6 +49,11 @@ func TestWarnings(t *testing.T) {
 		{"a quoted pipe", `grep 'a|b' "c|d" e\|f`, 0},
 		{"a typographic quote", "set -e; echo “a”", 1},
 		{"a typographic quote in quotes or a here-document", "echo 'it’s'", 0},
+		{"one here-document", "cat >f <<E\na | b\nit's\nE\n", 0},
+		{"two here-documents of one command", "cat <<-'A' 3<< \"B C\"\n\ta\n\tA\nb\nB C\n", 0},
+		{"a command after a here-document", "cat >f <<E\na\nE\ntouch b\n", 1},
+		{"a shift is no here-document", "echo $((1<<2))\ntouch b\n", 1},
+		{"a here-string is no here-document", "cat <<<ls\nls\n", 1},
 		{"both", "false | cat\ntrue", 2},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
