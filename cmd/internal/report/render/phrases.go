@@ -98,10 +98,10 @@ func isDueCheck(o *model.ResourceReport) bool {
 	return o.Action == model.ActionCheck && o.Status.IsDue()
 }
 
-// outputLines returns the lines of a resource's output. Of a progress bar, which
+// outputLines returns the lines of a resource's output, without colours. Of a progress bar, which
 // rewrites its line, the last state is left.
 func outputLines(o *model.ResourceReport) []string {
-	all := splitLines(o.Output)
+	all := splitLines(escape.StripColorsOfRedacted(o.Output))
 	for i, line := range all {
 		line = strings.TrimRight(line, "\r")
 		all[i] = line[strings.LastIndexByte(line, '\r')+1:]
@@ -163,7 +163,7 @@ func lastOutputLine(o *model.ResourceReport) string {
 	}
 	all := outputLines(o)
 	for i := len(all) - 1; i >= 0; i-- {
-		if line := strings.TrimSpace(escape.Text(escape.StripColors(all[i]))); line != "" {
+		if line := strings.TrimSpace(escape.Text(all[i])); line != "" {
 			return line
 		}
 	}
