@@ -29,6 +29,7 @@ type Brief struct {
 	IsInSync bool `json:"in_sync,omitempty"`
 
 	IsBuild bool   `json:"build,omitempty"`  // a command with `generates` is due, so it has a row even if it ends unchanged
+	IsIdle  bool   `json:"idle,omitempty"`   // an opener has a row although it does not run, because the selection has none of its steps
 	Detail  string `json:"detail,omitempty"` // a note that only --verbose shows
 
 	// These replace the full reason if a plan cannot check the resource until earlier resources have run.

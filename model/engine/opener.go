@@ -20,6 +20,7 @@ type opening struct {
 	steps       []step
 	owedClosers []Task   // see listOwedClosers
 	facts       []string // ids of the facts that have to be read inside the pair
+	isIdle      bool     // see model.Brief.IsIdle
 	// recheck is set if the guards skipped the opener while the pair was still open. They decide again after owedClosers.
 	recheck *model.Ask
 }
@@ -37,7 +38,10 @@ func (w *walk) adaptOpener(p *pair, t Task) Task {
 	}
 	t.Stray = cmp.Or(t.Stray, w.findStrayInside(p))
 	steps := w.listSteps(p)
-	t.Resource = withSpec(t.Resource, &opening{Spec: t.Resource.Spec, steps: steps, owedClosers: w.listOwedClosers(p), facts: w.listNeededFacts(p, steps)})
+	t.Resource = withSpec(t.Resource, &opening{
+		Spec: t.Resource.Spec, steps: steps, owedClosers: w.listOwedClosers(p), facts: w.listNeededFacts(p, steps),
+		isIdle: len(p.inside) == 0 && len(p.Inside) > 0,
+	})
 	return t
 }
 
@@ -113,6 +117,7 @@ func (w *walk) taskAhead(n int) Task {
 func (o *opening) Check(ctx context.Context, ask model.Ask) (model.Decision, error) {
 	work := o.findWork(ctx, ask.Preview)
 	d := model.Decision{Reason: "nothing that depends on it has work", Causes: []model.Cause{{Kind: model.CauseNotNeeded}}}
+	d.Brief.IsIdle = o.isIdle
 	var err error
 	if len(work.due) > 0 || ask.Refresh == model.Yes {
 		d, err = o.Spec.Check(ctx, ask)

@@ -39,6 +39,13 @@ var FlagReplacements = map[string]string{
 	"--limit": "--only", "--target": "--only", "--resource": "--only", "--exclude": "--skip-tags", "--skip": "--skip-tags",
 }
 
+// taskRunnerHints has the suggestions for flags of task runners. They apply only to the commands that have --refresh,
+// because --force has another meaning elsewhere.
+var taskRunnerHints = map[string]string{
+	"--force": "to run a command although it is up to date, use --refresh NAME",
+	"--watch": "settle does not watch files: let a file watcher start it",
+}
+
 // The messages of kong that are reworded. kong has no error types for them.
 var (
 	unknownMessage  = model.Pattern(`(?s)^(unknown flag|unexpected argument) (.*?)(, did you mean .*)?$`)
@@ -109,6 +116,9 @@ func explainUnknownWord(node *kong.Node, said, word, near string, extensions []s
 		replacement = "settle apply " + shelltext.Quote(word)
 	}
 	message := said + " " + word
+	if hint := taskRunnerHints[word]; hint != "" && FindFlag(node, "--refresh") != nil {
+		return model.Advice{Message: message, Suggestion: hint}
+	}
 	if replacement != "" {
 		return model.Advice{Message: message, Suggestion: fmt.Sprintf("did you mean %q?", replacement)}
 	}

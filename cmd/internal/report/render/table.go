@@ -65,7 +65,7 @@ func isListed(o *model.ResourceReport, opts Options) bool {
 	case opts.Quiet:
 		return isUnresolved(o)
 	case o.Status == model.Stable:
-		return opts.Verbose || o.Brief.IsBuild || showsDuration(o, opts)
+		return opts.Verbose || o.Brief.IsBuild || o.Brief.IsIdle || showsDuration(o, opts)
 	}
 	return opts.Verbose || !fold.IsInSync(o)
 }
