@@ -20,7 +20,7 @@ const (
 	RecordProcess    RecordKind = "pid"      // it started this process: Run, ID, Process; compacted also Tag
 	RecordEnded      RecordKind = "end"      // it ended: Run, ID, Alias, End, Absent
 	RecordSettled    RecordKind = "settle"   // a check decided not to act, which settles its owed refreshes: Run, ID, Alias
-	RecordOwed       RecordKind = "owe"      // a refresh is owed: ID (subscriber), By, Run (since), IsCleanup
+	RecordOwed       RecordKind = "owe"      // a refresh is owed: ID (subscriber), By, Run (since), IsCleanup, FailedIn
 	RecordUnfinished RecordKind = "mark"     // an attempt left creates unfinished: ID, Run (of the attempt), Left
 	RecordLastState  RecordKind = "last"     // the last state of a resource, "" when it is unknown: Run, ID, Alias, LastState; or Creation or Suspension alone
 	RecordManifest   RecordKind = "manifest" // the manifest that the state belongs to: Path
@@ -85,7 +85,8 @@ type Record struct {
 	Absent []string `json:"absent,omitempty"` // Creates.Sum of each `creates` path that is missing at this moment
 	Left   []string `json:"left,omitzero"`    // see Memory.LeftPaths
 
-	IsCleanup bool `json:"cleanup,omitempty"` // as in OwedRefresh
+	IsCleanup bool   `json:"cleanup,omitempty"`   // as in OwedRefresh
+	FailedIn  string `json:"failed_in,omitempty"` // Memory.FailedIn of By, in a compacted journal
 }
 
 // ByHand takes the place of the publisher in a refresh that a user has asked for.
@@ -166,6 +167,9 @@ type Memory struct {
 	// LeftPaths has, for an id in Unfinished, Creates.Sum of each path that its attempts may have left incomplete. The list
 	// is empty if they left none, and nil if that is unknown, as in a journal of settle 0.8.
 	LeftPaths map[string][]string
+	// FailedIn has, by id, the run in which the last attempt of a publisher failed, was interrupted or was killed. It only has
+	// publishers that still owe a refresh.
+	FailedIn map[string]string
 
 	owed map[string][]int // by id: indexes into Owed
 }
@@ -335,7 +339,7 @@ func (m *Memory) Records() []Record {
 		records = append(records, s.Record())
 	}
 	for _, owed := range m.Owed {
-		records = append(records, Record{Kind: RecordOwed, ID: owed.ID, By: owed.By, Run: owed.Since, IsCleanup: owed.IsCleanup})
+		records = append(records, Record{Kind: RecordOwed, ID: owed.ID, By: owed.By, Run: owed.Since, IsCleanup: owed.IsCleanup, FailedIn: m.FailedIn[owed.By]})
 	}
 	for _, id := range slices.Sorted(maps.Keys(m.Reboots)) {
 		records = append(records, m.Reboots[id])

@@ -50,6 +50,7 @@ type replayState struct {
 	count      int                       // of all refreshes ever owed
 	unfinished map[string]string
 	leftPaths  map[string][]string
+	failedIn   map[string]string // as in Memory, but also for publishers that owe no refresh
 	strays     map[string]StrayProcess
 	lastStates map[string]string
 	lastRuns   map[string]string
@@ -102,7 +103,7 @@ func newReplayState(records []Record, boot string) *replayState {
 	f := &replayState{
 		owed: map[string]*owedRefreshes{}, unfinished: map[string]string{},
 		strays: map[string]StrayProcess{}, lastStates: map[string]string{}, open: map[string]Record{}, recorded: map[string]int{},
-		lastRuns: map[string]string{}, boot: boot, reboots: map[string]Record{},
+		lastRuns: map[string]string{}, boot: boot, reboots: map[string]Record{}, failedIn: map[string]string{},
 	}
 	for _, record := range records {
 		f.addRecord(record)
@@ -143,6 +144,9 @@ func (f *replayState) addRecord(record Record) {
 		f.settle(record.ID, record.Alias)
 	case RecordOwed:
 		f.owe(OwedRefresh{record.ID, record.By, record.Run, record.IsCleanup})
+		if record.FailedIn != "" {
+			f.failedIn[record.By] = record.FailedIn
+		}
 	case RecordUnfinished:
 		f.unfinished[record.ID] = record.Run
 		f.setLeftPaths(record.ID, record.Left)
@@ -194,6 +198,7 @@ func (f *replayState) endAttempt(record Record) {
 		f.clearUnfinished(record.ID, record.Alias)
 	case EndFailed, EndIgnored, EndInterrupted:
 		f.markUnfinished(began, record.Absent)
+		f.markFailed(began)
 		f.awaitReboot(began)
 	}
 	switch record.End {
@@ -234,6 +239,7 @@ func (f *replayState) countAsFailed(began Record) {
 		return
 	}
 	f.markUnfinished(began, nil)
+	f.markFailed(began)
 	f.awaitReboot(began)
 	f.expectStray(began)
 	f.oweSubscribers(began)
@@ -304,8 +310,16 @@ func (f *replayState) settle(ids ...string) {
 	f.forgetReboot(ids...)
 }
 
+// markFailed records that an attempt did not succeed, if its resource has subscribers.
+func (f *replayState) markFailed(began Record) {
+	if len(began.Subscribers) > 0 {
+		f.failedIn[began.ID] = began.Run
+	}
+}
+
 func (f *replayState) clearUnfinished(ids ...string) {
 	for _, id := range ids {
+		delete(f.failedIn, id)
 		delete(f.unfinished, id)
 		delete(f.leftPaths, id)
 	}
@@ -320,6 +334,7 @@ func (f *replayState) forget(record Record) {
 		clear(f.owed)
 		clear(f.unfinished)
 		clear(f.leftPaths)
+		clear(f.failedIn)
 		clear(f.lastStates)
 		clear(f.lastRuns)
 		clear(f.reboots)
@@ -358,6 +373,12 @@ func (f *replayState) toMemory() Memory {
 	m := Memory{Unfinished: f.unfinished, Strays: f.strays, LastStates: f.lastStates, LastRuns: f.lastRuns, Manifest: f.manifest, Reboots: f.reboots}
 	for _, refresh := range all {
 		m.Owed = append(m.Owed, refresh.OwedRefresh)
+		if run := f.failedIn[refresh.By]; run != "" {
+			if m.FailedIn == nil {
+				m.FailedIn = map[string]string{}
+			}
+			m.FailedIn[refresh.By] = run
+		}
 	}
 	m.Creations = slices.DeleteFunc(f.creations.list, func(c *Creation) bool { return c == nil })
 	m.LeftPaths = f.leftPaths

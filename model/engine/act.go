@@ -47,6 +47,7 @@ type Task struct {
 
 	failedTurn string // an earlier owner of the same object that failed or was skipped
 	idleOpener string // an opener that it depends on, and that did not run because it found no work
+	failedIn   string // see findFailedAttempt
 }
 
 // Apply checks the resource and, where it has to act, returns the work that acts.
@@ -107,6 +108,7 @@ func check(ctx context.Context, t *Task) (model.Result, model.Decision, error) {
 		o.Diff = shown
 	}
 	o.Guards, o.Notes, o.Fails = append(o.Guards, d.Guards...), d.Notes, foreseeFailure(t, &d)
+	t.noteSkippedRetry(&o)
 	for _, note := range d.Warnings {
 		o.Warn(note)
 	}

@@ -54,6 +54,7 @@ func (w *walk) task(n int) Task {
 		t.earlier = w.past.unseen
 	}
 	t.Stray = w.findStray(r, t.Ask.Owed)
+	t.failedIn = w.findFailedAttempt(n)
 	return w.adaptToPairs(t)
 }
 

@@ -206,6 +206,7 @@ func (p *Publisher) finished(n int, result *model.Result) {
 		p.text.Add(n, shown)
 		p.print(p.pipeline.EscapeText(p.text.Take()))
 	}
+	p.printSkippedRetry(shown)
 }
 
 // reportResource turns a result into its part of the report.

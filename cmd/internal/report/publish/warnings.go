@@ -9,7 +9,7 @@ import (
 // PrintEarly prints the warnings about lines of the manifest before an apply starts its first command, so that the user can
 // still interrupt it. It adds them to o.Printed, which must not be nil, and the text report then omits them.
 func (o *Options) PrintEarly(warnings []model.Problem) {
-	if o.Mode != mode.Apply || o.Output != "text" || o.Quiet {
+	if !o.printsEarly() {
 		return
 	}
 	var text []byte
@@ -24,3 +24,20 @@ func (o *Options) PrintEarly(warnings []model.Problem) {
 		_, _ = o.Out.Write(NewPipeline(o.CI, o.Err).EscapeText(text)) // a Stream never fails
 	}
 }
+
+// printSkippedRetry prints the note that a guard has skipped a failed command. The other notes of a resource wait for the
+// end of the run, but this note has to precede the subscribers, so that the user can still interrupt them.
+func (p *Publisher) printSkippedRetry(r *model.ResourceReport) {
+	if !p.printsEarly() || !r.Has(model.CauseGuard) {
+		return
+	}
+	for _, w := range r.Warnings {
+		if w.OnceKey != "" && !p.Printed[w.String()] {
+			p.Printed[w.String()] = true
+			p.print(p.pipeline.EscapeText([]byte(render.WarningText(w, render.Options{Color: p.Color, Columns: p.Columns}) + "\n")))
+		}
+	}
+}
+
+// printsEarly reports whether a warning may be printed before the end of the run.
+func (o *Options) printsEarly() bool { return o.Mode == mode.Apply && o.Output == "text" && !o.Quiet }
