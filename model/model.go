@@ -131,6 +131,7 @@ type Resource struct {
 	Backup        bool     // it has backup: true
 	Stays         bool     // it has undo: false
 	OnRequest     bool     // it has on_request: true; Off is set until a selection names it
+	Precedes      []string // with OnRequest: ids of the ordinary resources under `before`; only Selection.Select makes them edges
 	Pins          []string // ids of the resources whose changes an undo leaves once it has run
 	Removal       bool     // it is not declared: it removes an object that has left the manifest
 	Upstream      []Edge   // in the order of the file: require, subscribe, then edges written at the other end

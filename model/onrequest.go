@@ -1,6 +1,10 @@
 package model
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/settle-cm/settle/model/graph"
+)
 
 // awaitsRequest reports whether r is off only because it has `on_request`. Selection.Select turns a requested command on.
 func (r *Resource) awaitsRequest() bool {
@@ -40,4 +44,41 @@ func (m *Manifest) enableRequests() {
 			r.Off, r.OffBy = "", OffCause{}
 		}
 	}
+}
+
+// orderRequests makes the resources in Precedes depend on their command, in a selection that has only the requested commands.
+func (m *Manifest) orderRequests() {
+	edges := map[string][]Edge{} // by the id of the dependent
+	for n := range m.Resources {
+		for _, id := range m.Resources[n].Precedes {
+			edges[id] = append(edges[id], Edge{On: n, By: ByBefore})
+		}
+	}
+	if len(edges) == 0 {
+		return
+	}
+	for n := range m.Resources {
+		r := &m.Resources[n]
+		r.Upstream = append(r.Upstream, edges[r.ID()]...)
+	}
+	m.sortAgain()
+}
+
+// sortAgain corrects Order after edges were added. Among the resources that could be next, the previous Order decides.
+func (m *Manifest) sortAgain() {
+	position := make([]int, len(m.Resources))
+	for at, n := range m.Order {
+		position[n] = at
+	}
+	upstream := make([][]int, len(m.Order)) // by position
+	for at, n := range m.Order {
+		for _, e := range m.Resources[n].Upstream {
+			upstream[at] = append(upstream[at], position[e.On])
+		}
+	}
+	order, _ := graph.Order(upstream) // the loader has refused cycles
+	for i, at := range order {
+		order[i] = m.Order[at]
+	}
+	m.Order = order
 }

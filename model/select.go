@@ -19,7 +19,8 @@ func (s Selection) SelectsAll() bool { return len(s.Only)+len(s.Tags)+len(s.Skip
 // that unselected resources stay owed their refreshes. Unknown names select nothing.
 //
 // An opener selects its closer, despite SkipTags. A closer selects its dependencies only if a selected resource depends on
-// it. A command with `on_request` needs its name in Only, or such a command that requires it.
+// it. A command with `on_request` needs its name in Only, or such a command that requires it. The selected
+// resources in its Precedes then depend on it.
 func (s Selection) Select(m *Manifest) *Manifest {
 	if s.SelectsAll() {
 		return m
@@ -39,6 +40,7 @@ func (s Selection) Select(m *Manifest) *Manifest {
 	markClosers(m, selected)
 	small := m.keepSelected(selected)
 	small.enableRequests()
+	small.orderRequests()
 	return small
 }
 

@@ -50,7 +50,7 @@ func (c *graphCommand) run(a *app) []exit.Ending {
 		return []exit.Ending{a.reportRefusal(l, c.Output)}
 	}
 	// loops has the numbers of the resources in the whole manifest, which a selection changes
-	all := publish.Edges(l.Manifest, loops)
+	all := append(publish.Edges(l.Manifest, loops), listRequestOrders(l.Manifest)...)
 	run.SelectResources([]*scope.Project{l}, c.selection())
 	var results map[string]*model.ResourceReport
 	if l.Refused == nil && c.Run != "" {
@@ -63,6 +63,16 @@ func (c *graphCommand) run(a *app) []exit.Ending {
 	a.redactFor(c.Output, &graph)
 	a.print(render.Graphs[c.Output](graph))
 	return []exit.Ending{e}
+}
+
+// listRequestOrders returns the edges from commands with `on_request` to the ordinary resources under their `before`.
+func listRequestOrders(m *model.Manifest) (edges []render.Edge) {
+	for n := range m.Resources {
+		for _, id := range m.Resources[n].Precedes {
+			edges = append(edges, render.Edge{From: m.Resources[n].ID(), To: id, Kind: "require"})
+		}
+	}
+	return edges
 }
 
 // readResults returns the result of each resource in a run. It refuses the manifest

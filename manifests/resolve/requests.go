@@ -1,16 +1,19 @@
 package resolve
 
 import (
+	"slices"
+
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/graph"
 )
 
-// requests is a set of dependencies between commands with `on_request`, each as {dependent, dependency}.
+// requests is a set of dependencies by exact name on commands with `on_request`, each as {dependent, dependency}.
 type requests map[[2]int]bool
 
-// checkRequests refuses an ordinary resource that depends on a command with `on_request` by its exact name, and returns the
-// dependencies by exact name between such commands. It returns nil if there is no such command. Call it before patterns
-// are expanded.
+// checkRequests refuses an ordinary resource that depends on a command with `on_request` by its exact name, unless the
+// command's `before` makes that dependency. It returns the accepted dependencies, or nil if there is no such command. Call it
+// before patterns are expanded.
 func checkRequests(in entry.Entries, names *names, sink *entry.Sink) (named requests) {
 	for n := 0; named == nil && n < len(in.Resources); n++ {
 		if in.Resources[n].OnRequest {
@@ -37,12 +40,16 @@ func (named requests) check(names *names, link entry.Link, by model.EdgeKind, si
 	}
 	switch {
 	case !exists || !in.Resources[first].OnRequest:
-	case in.Resources[dependent].OnRequest:
+	case in.Resources[dependent].OnRequest, by == model.ByBefore && in.Resources[dependent].Type != model.FactType:
 		named[[2]int{dependent, first}] = true
 	default:
 		message := in.IDs[first] + " has on_request, so " + in.IDs[dependent] + " cannot depend on it"
 		subject := entry.Subject{ID: in.IDs[link.From], Property: by.String()}
-		sink.Refuse(subject.Problem(link.Pos, message, "drop the reference or on_request, or give on_request to both commands"))
+		suggestion := "drop the reference or on_request, or give on_request to both commands"
+		if by == model.ByRequire && in.Resources[dependent].Type != model.FactType {
+			suggestion += "; to set only the order, give " + in.IDs[first] + " before: " + in.IDs[dependent]
+		}
+		sink.Refuse(subject.Problem(link.Pos, message, suggestion))
 	}
 }
 
@@ -60,6 +67,46 @@ func limitRequests(in entry.Entries, named requests, sink *entry.Sink) {
 			if in.Resources[e.On].OnRequest && e.By <= model.ByNotify && !named[[2]int{n, e.On}] {
 				r.Upstream[i].By = model.ByObject
 			}
+		}
+	}
+}
+
+// detachOrders moves the dependencies that `before` of a command with `on_request` gives to ordinary resources from Upstream to
+// the command's Precedes, and returns the new order. So they do not affect the selection, order, pairs or rollback of a run that
+// does not request the command. If order is incomplete because of a cycle, the dependencies stay, so that the cycle can be drawn.
+func detachOrders(in entry.Entries, named requests, order []int) []int {
+	if len(named) == 0 || len(order) < len(in.Resources) {
+		return order
+	}
+	for n := range in.Resources {
+		r := &in.Resources[n]
+		isOrder := func(e model.Edge) bool { return !r.OnRequest && !e.Refresh && named[[2]int{n, e.On}] }
+		for _, e := range r.Upstream {
+			if isOrder(e) {
+				in.Resources[e.On].Precedes = append(in.Resources[e.On].Precedes, in.IDs[n])
+			}
+		}
+		r.Upstream = slices.DeleteFunc(r.Upstream, isOrder)
+	}
+	order, _ = graph.Order(listUpstream(in.Resources))
+	return order
+}
+
+// refuseOrdersAcrossPairs refuses an entry of Precedes that forms a cycle with the dependencies that addPairs has added.
+func refuseOrdersAcrossPairs(in entry.Entries, named requests, sink *entry.Sink) {
+	if len(named) == 0 || len(in.Closers) == 0 || sink.Count() > 0 {
+		return
+	}
+	upstream := listUpstream(in.Resources)
+	for edge := range named {
+		upstream[edge[0]] = append(upstream[edge[0]], edge[1])
+	}
+	component, _ := graph.Components(upstream)
+	for edge := range named {
+		if dependent, command := edge[0], edge[1]; !in.Resources[dependent].OnRequest && component[dependent] == component[command] {
+			subject := entry.Subject{ID: in.IDs[command], Property: "before"}
+			message := "it cannot run before " + in.IDs[dependent] + ", because it waits for a command with closes that follows that resource"
+			sink.Refuse(subject.Problem(in.Resources[command].Pos, message, "drop before, or the dependency on the command with closes"))
 		}
 	}
 }

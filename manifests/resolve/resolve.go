@@ -49,7 +49,9 @@ func Resolve(in entry.Entries, opts Options, sink *entry.Sink) Result {
 	addCreates(in)
 	order, more := sortResources(in, names, sink)
 	limitRequests(in, requests, sink)
+	order = detachOrders(in, requests, order)
 	order = addPairs(in, names, order, sink)
+	refuseOrdersAcrossPairs(in, requests, sink)
 	return Result{order, append(cycles, more...)}
 }
 

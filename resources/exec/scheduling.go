@@ -14,7 +14,9 @@ This command also follows a failed opener, so it has to succeed if nothing is op
 	}
 	onRequestProperty = model.Property{
 		Name: "on_request", Kind: model.Bool, Default: "false", Meaning: "run only if --only names it, or another such command that requires it",
-		More:    `Tags and role instances never select it. It cannot subscribe, and only other such commands can depend on it.`,
+		More: `Tags and role instances never select it. It cannot subscribe, and only other such commands can require it.
+
+Its before on an ordinary resource only sets the order, for a run that selects both. If it fails there, that resource is skipped.`,
 		Example: "true",
 	}
 )

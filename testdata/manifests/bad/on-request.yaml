@@ -1,5 +1,5 @@
 - exec:
-    - clean: {on_request: true, before: exec#test}
+    - clean: {on_request: true, notify: exec#test}
     - build: {require: exec#clean, notify: exec#seed}
     - test: {}
     - seed: {on_request: true}
