@@ -173,5 +173,6 @@ func (r *run) savePlan() error {
 	if j.made = &saved; j.Out == "" {
 		return nil
 	}
+	r.notePlanAsInput()
 	return state.WritePlan(j.Out, &saved)
 }

@@ -1,0 +1,51 @@
+package run
+
+import (
+	"cmp"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/fileset"
+	"github.com/settle-cm/settle/providers/inputs"
+)
+
+// This file has what the notes about the `inputs` of a command share.
+
+// listInputs returns the paths and patterns under `inputs` of r.
+func listInputs(r *model.Resource) (list []*fileset.Input) {
+	for _, read := range r.Footprint.Reads {
+		if read.By == model.ByInputs && read.Input != nil {
+			list = append(list, read.Input)
+		}
+	}
+	return list
+}
+
+// matchesBelow reports whether p, as an item of `inputs`, matches the file with this path relative to p.Base. A plain path
+// matches its whole tree without .git. In a pattern, a wildcard at the start of a name does not match a hidden name.
+func matchesBelow(p fileset.Pattern, below string) bool {
+	names := strings.Split(below, "/")
+	if p.Rest == "" {
+		return !slices.Contains(names, ".git")
+	}
+	isLeftOut := func(name string) bool {
+		spellsDot := func(glob string) bool { return strings.IndexAny(glob, "*?") != 0 && inputs.Match(glob, name, false) }
+		return strings.HasPrefix(name, ".") && !slices.ContainsFunc(strings.Split(p.Rest, "/"), spellsDot)
+	}
+	return inputs.Match(p.Rest, below, false) && !slices.ContainsFunc(names, isLeftOut)
+}
+
+// formatExclusion returns the quoted item that excludes an absolute path from the `inputs` of a command.
+func formatExclusion(command *model.Resource, path string) string {
+	relative, _ := filepath.Rel(command.Spec.About().Cwd, path) // empty if the command's directory is unknown
+	return strconv.Quote("!" + cmp.Or(relative, path))
+}
+
+// newInputsNote returns a note at the `inputs` of a command.
+func (r *run) newInputsNote(command *model.Resource, message, suggestion string) model.Problem {
+	advice := model.Advice{Message: r.scope.Redact(message), Suggestion: r.scope.Redact(suggestion)}
+	return model.Problem{Pos: command.Pos, ID: command.ID(), Property: "inputs", Advice: advice, Note: true}
+}
