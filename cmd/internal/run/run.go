@@ -249,6 +249,8 @@ func (r *run) collect(ctx context.Context) {
 	var err error
 	report.LeftBehind, err = r.last.Finish(ctx, r.results)
 	r.warnOfOrphanedRefreshes()
+	r.noteUnrequestedWriters()
+	r.noteGuessedWriters()
 	r.addControllerNotes()
 	r.err = cmp.Or(r.err, err, r.announceOnce())
 	report.Warnings = append(report.Warnings, r.last.Notes...)
