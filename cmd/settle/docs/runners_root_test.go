@@ -30,9 +30,9 @@ func testAsRoot(t *testing.T, p *project) {
 
 	const env = `  env: {PHRASE: correct-horse-battery, PYTHONPATH: /opt/lib, LINES_OF: "a\nb", odd-name: c}` + "\n"
 	r := p.job(push,
-		settleStep("as-root: true, command: plan, plan: plan.json, args: --report=markdown=plan.md")+env,
+		settleStep("as-root: true, command: plan, plan: plan.json, args: --report=markdown=reports/plan.md")+env,
 		settleStep("as-root: true, plan: plan.json, args: --report junit=a=b.xml")+env+"  id: apply\n",
-		"- run: test -O plan.json -a -O plan.md -a -O a=b.xml -a ${{ steps.apply.outputs.changed }} = 3\n",
+		"- run: test -O plan.json -a -O reports -a -O reports/plan.md -a -O a=b.xml -a ${{ steps.apply.outputs.changed }} = 3\n",
 		"- run: echo later $(cat /srv/ci/phrase)\n").mustPass()
 	p.checkReloads(r, 1)
 	p.check(r, "the job's variables, and root's home", `test "$(xargs <seen)" = "/root /opt/lib a b c"`)
