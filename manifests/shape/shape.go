@@ -67,6 +67,12 @@ func (r Reader) Refuse(pos model.Pos, message, suggestion string) {
 	r.Sink.RefuseValue(r.Problem(pos, message, suggestion), r.Uses)
 }
 
+// isExcludeOfTask reports whether n is `exclude: PATTERN` under `inputs` or `generates`, as a Taskfile writes an exclusion.
+func (r Reader) isExcludeOfTask(n *yaml.Node) bool {
+	isExclude := n.Kind == yaml.MappingNode && len(n.Content) == 2 && n.Content[0].Value == "exclude"
+	return isExclude && n.Content[1].Kind == yaml.ScalarNode && (r.Property == "inputs" || r.Property == "generates")
+}
+
 // RefuseForm refuses a node whose form is not the one that is wanted. Its result
 // is that of a reader which cannot read a value.
 func (r Reader) RefuseForm(n *yaml.Node, want, suggestion string) (model.Value, bool) {
@@ -74,6 +80,8 @@ func (r Reader) RefuseForm(n *yaml.Node, want, suggestion string) (model.Value, 
 	switch {
 	case n.Kind == yaml.ScalarNode && n.Style != 0:
 		got = "the text " + got
+	case r.isExcludeOfTask(n):
+		suggestion = fmt.Sprintf("write the item as %q", "!"+n.Content[1].Value)
 	case n.Kind == yaml.MappingNode && len(n.Content) == 2 && suggestion == "":
 		suggestion = `quote the whole value if it is meant as text: ": " and braces make it a map`
 	}
