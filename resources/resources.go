@@ -97,6 +97,9 @@ type World struct {
 
 	// RedactCommand is as in exec.Inherited. It may be nil.
 	RedactCommand func(model.Redactor) model.Redactor
+	// IsSecretVariable and InPipeline are as in exec.Inputs.
+	IsSecretVariable func(name, value string) bool
+	InPipeline       bool
 	// TestsAccess reports whether the test of the key access protects this run from a lock-out. It may be nil.
 	TestsAccess func() bool
 	// HasAccess reports whether the manifest has the key access. It may be nil.
@@ -227,10 +230,12 @@ func commandInputs(w World) exec.Inputs {
 	memory := cmp.Or(w.Inputs, &inputs.Memory{})
 	return exec.Inputs{
 		Find: func(ctx context.Context, q exec.InputQuery) (exec.InputFiles, error) {
+			q.StateDir = w.StateDir
 			found, err := memory.Find(ctx, inputs.Query(q))
 			return exec.InputFiles(found), err
 		},
-		Key: journal.Key(w.StateDir), HasState: w.StateDir != "",
+		Key: journal.Key(w.StateDir), HasState: w.StateDir != "", BackupDir: journal.BackupDir(w.StateDir, w.Run),
+		IsSecretVariable: w.IsSecretVariable, InPipeline: w.InPipeline,
 		IsPattern: inputs.IsPattern, IsValid: inputs.IsValid, Base: inputs.Base, Match: inputs.Match,
 	}
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/fileset"
 )
 
 // addReads makes a resource that reads a path wait for the resource that makes the path,
@@ -16,13 +17,14 @@ func addReads(in entry.Entries, links *declaredLinks, occupied map[string]int, s
 	if len(in.Reads) == 0 {
 		return
 	}
+	markDeclared(in)
 	makers := newMakers(in, links, occupied)
 	edges := map[model.EdgeKind][][2]int{} // by the By of the edges
 	for _, r := range in.Reads {
 		if len(r.Path) > entry.MaxPath {
 			continue
 		}
-		for _, maker := range slices.Concat(makers.listAt(r.Path), makers.listMatching(r.ReadPath), makers.listEditors(r)) {
+		for _, maker := range slices.Concat(makers.listAt(r.Path), makers.listMatching(r.ReadPath), makers.listBelow(r.ReadPath), makers.listEditors(r)) {
 			if maker != r.Resource {
 				edges[r.By] = append(edges[r.By], [2]int{r.Resource, maker})
 			}
@@ -34,6 +36,24 @@ func addReads(in entry.Entries, links *declaredLinks, occupied map[string]int, s
 	}
 	for _, by := range []model.EdgeKind{model.ByObject, model.BySource, model.ByInputs} {
 		joinImplied(in.Resources, edges[by], by)
+	}
+}
+
+// markDeclared sets fileset.Input.Declared for each item of `inputs`.
+func markDeclared(in entry.Entries) {
+	declared, isUsed := &fileset.Set{}, false
+	for _, r := range in.Reads {
+		if r.Input != nil {
+			r.Input.Declared, isUsed = declared, true
+		}
+	}
+	for i := 0; isUsed && i < len(in.Occupied); i++ {
+		p := &in.Occupied[i]
+		r := &in.Resources[p.Resource]
+		isWritten := !p.Absent && (r.Footprint.Leaf || p.Fills)
+		if isWritten && r.Type == "file" && r.Off == "" {
+			declared.Include = append(declared.Include, fileset.Pattern{Base: p.Path})
+		}
 	}
 }
 
@@ -62,7 +82,7 @@ func newMakers(in entry.Entries, links *declaredLinks, occupied map[string]int) 
 			m.created[p.Path] = p.Resource
 		}
 	}
-	if slices.ContainsFunc(in.Reads, func(r entry.ReadPath) bool { return r.Pattern != "" }) {
+	if slices.ContainsFunc(in.Reads, func(r entry.ReadPath) bool { return r.Pattern != "" || r.By == model.ByInputs }) {
 		m.made = listAllMade(in)
 		slices.SortStableFunc(m.made, func(a, b made) int { return strings.Compare(a.path, b.path) })
 	}
@@ -88,6 +108,18 @@ func (m *makers) listEditors(r entry.ReadPath) []int {
 		return nil
 	}
 	return m.editors[r.Path]
+}
+
+// listBelow returns the resources that make something below a plain path under `inputs`, which is then a directory.
+func (m *makers) listBelow(r model.ReadPath) []int {
+	if r.Pattern != "" || r.Input == nil {
+		return nil
+	}
+	excluded := r.Input.Below
+	return m.listMatching(model.ReadPath{
+		Path: r.Path, Pattern: r.Path + "/", Input: &fileset.Input{Exclude: excluded},
+		Match: func(name string, below bool) bool { return !excluded.Cover(name, below) },
+	})
 }
 
 // listMatching returns the resources that make something which a pattern matches. Only

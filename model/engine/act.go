@@ -211,7 +211,7 @@ func successful(o model.Result, effect *model.Effect) model.Result {
 	if effect.Reason != "" {
 		o.Reason = effect.Reason
 	}
-	o.Finally = effect.Finally
+	o.Finally, o.HasEmptyOutputs = effect.Finally, effect.HasEmptyOutputs
 	return o
 }
 

@@ -139,16 +139,22 @@ func (s *Set) containsDir(dir string) bool {
 type Input struct {
 	Pattern
 	Exclude Exclusions // empty for a plain path
+	Below   Exclusions // for a plain path: they apply to the files in it, if it is a directory
 
 	// The loader sets these once it has decoded all resources.
 	Generated  []*Set    // the outputs of the commands that may write a matching file, including the reader itself
 	WithHidden []Pattern // the directory trees that other commands generate, in which hidden files match too
+	Declared   *Set      // the files that the manifest's `file` resources write; may be nil
 }
 
-// IsSource reports whether a file that matches the pattern is neither excluded nor generated. in may be nil.
+// IsSource reports whether a file that matches the pattern, or is below the plain path, is neither excluded nor generated.
+// in may be nil.
 func (in *Input) IsSource(name string) bool {
 	if in == nil {
 		return true
+	}
+	if name != in.Base && in.Below.Cover(name, false) {
+		return false
 	}
 	return !in.Exclude.Cover(name, false) && !slices.ContainsFunc(in.Generated, func(s *Set) bool { return s.Contains(name, false) })
 }

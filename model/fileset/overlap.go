@@ -131,6 +131,14 @@ func (s *Set) MayOverlap(in *Input) bool {
 	}
 	return slices.ContainsFunc(s.Include, func(p Pattern) bool {
 		tree, _ := p.Tree()
-		return (p.MayOverlap(in.Pattern) || tree.MayOverlap(in.Pattern)) && !in.Exclude.CoverPattern(p)
+		return (p.MayOverlap(in.Pattern) || tree.MayOverlap(in.Pattern)) && !in.excludes(p)
 	})
+}
+
+// excludes reports whether in leaves out every file that p matches. A plain path never excludes itself.
+func (in *Input) excludes(p Pattern) bool {
+	if name, isInside := in.cutBase(p.Base); isInside && name != "" && in.Below.CoverPattern(p) {
+		return true
+	}
+	return in.Exclude.CoverPattern(p)
 }

@@ -18,8 +18,11 @@ import (
 // Backup copies the entry at an absolute path to the same path below dir, a
 // private directory of settle: files, links and the contents of directories. It
 // keeps a copy that exists, because that one is older. The index gets their attributes.
-func Backup(path, dir string) error {
-	p, base, err := openParent(path)
+func Backup(path, dir string) error { return BackupAs(path, path, dir) }
+
+// BackupAs is like Backup for an entry that has been moved from path to current.
+func BackupAs(current, path, dir string) error {
+	p, base, err := openParent(current)
 	if err != nil {
 		return err
 	}

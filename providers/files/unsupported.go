@@ -82,6 +82,9 @@ func Sweep(path string) error { return unsupported("change", path) }
 // Backup copies the entry at a path.
 func Backup(path, _ string) error { return unsupported("keep", path) }
 
+// BackupAs copies an entry that has been moved.
+func BackupAs(_, path, dir string) error { return Backup(path, dir) }
+
 // Staging is a private directory beside a path.
 type Staging struct{ Root *os.Root }
 

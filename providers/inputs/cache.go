@@ -26,6 +26,8 @@ type cachedFile struct {
 	state state
 	stamp stamp
 	sum   [sumLen]byte
+
+	attributes attributes
 }
 
 // view is what has been read from the disk during a period in which settle changed nothing.
@@ -45,6 +47,11 @@ type scan struct {
 	hidden    hiddenEntry
 	reread    bool          // the stored list was not enough to compute the sum
 	encode    func() string // returns encodeList of the list
+
+	// These are as in Found.
+	attributes map[string]string
+	areEmpty   bool
+	findLink   func() (link, pattern string)
 }
 
 // Share lets queries reuse each other's results until stop is called. A child process discards the results. The caller
@@ -105,12 +112,15 @@ func (c *cache) scan(ctx context.Context, q Query, last func() list) (*scan, err
 		return nil, err
 	}
 	c.store(&q, files, v)
+	s.attributes = sumAttributes(&q, files) // before dropGone, which drops the symlinks that lead to no file
 	if s.files, err = dropGone(files); err != nil {
 		return nil, err
 	}
 	if q.Key != nil {
-		s.sum = sumList(q.Key, s.files)
+		s.sum, s.areEmpty = sumList(q.Key, s.files), q.AreOutputs && areEmpty(q.Key, s.files)
 	}
+	links := w.links
+	s.findLink = func() (link, pattern string) { return findLeftOutLink(&q, links, s.files) }
 	s.encode = sync.OnceValue(func() string { return encodeList(s.list) })
 	v.scans[key] = s
 	return s, nil
@@ -128,6 +138,7 @@ func (c *cache) fill(q *Query, files []file, v *view) {
 		f := &files[i]
 		if known, ok := cached[absolute(q.Dir, f.path)]; ok {
 			*f = file{path: f.path, named: f.named, isCurrent: known.view == v.id, state: known.state, stamp: known.stamp, sum: known.sum}
+			f.attributes = known.attributes
 		}
 	}
 }
@@ -146,7 +157,7 @@ func (c *cache) store(q *Query, files []file, v *view) {
 	}
 	for i := range files {
 		if f := &files[i]; !f.isCurrent {
-			cached[absolute(q.Dir, f.path)] = cachedFile{v.id, f.state, f.stamp, f.sum}
+			cached[absolute(q.Dir, f.path)] = cachedFile{v.id, f.state, f.stamp, f.sum, f.attributes}
 		}
 	}
 }

@@ -30,15 +30,8 @@ func (w *walker) noteHidden(base, dir string, entries []fs.DirEntry) {
 
 // findLeftOut returns the first recorded entry of which no other pattern has added a file. files is sorted.
 func (w *walker) findLeftOut(files []file) hiddenEntry {
-	findNext := func(name string) string {
-		if at := findPath(files, name); at < len(files) {
-			return files[at].path
-		}
-		return ""
-	}
 	for _, entry := range w.hidden {
-		dir := entry.path + "/"
-		if findNext(entry.path) != entry.path && !strings.HasPrefix(findNext(dir), dir) {
+		if !hasPath(files, entry.path) && !hasBelow(files, entry.path) {
 			return entry
 		}
 	}

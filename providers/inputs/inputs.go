@@ -26,6 +26,7 @@ type Query struct {
 	Outputs    fileset.Set        // the command's own outputs, which no pattern matches either
 	WithHidden []fileset.Pattern  // the directory trees in which patterns match hidden files too
 	AreOutputs bool               // Patterns are from `generates`: they match as in a fileset.Set, and a path may be missing
+	StateDir   string             // absolute; a pattern that starts above it leaves out settle's files in it
 }
 
 // Found is the answer to a Query.
@@ -42,10 +43,21 @@ type Found struct {
 	HiddenPattern string                   // a pattern that would include Hidden
 	ListPaths     func() []string          // returns the paths of all files
 	ListDiffering func() map[string]string // returns the digests of the files that are new or changed since Compared, by path
+	ListGone      func() []string          // returns the paths of the files that no longer exist since Compared
+	ListNew       func() []string          // returns the paths of the files that did not exist at Compared
+	// FindLink returns a symlink to a directory whose files are left out, and a pattern that would include them.
+	FindLink func() (link, pattern string)
+
+	// Attributes has a digest for each execute bit and each symlink, with the path as its value. Sum covers neither.
+	Attributes map[string]string
+	AreEmpty   bool // no output has any content
+
+	Record     string       // the text of the latest SaveRecord, which may be from an earlier run; "" if there is none
+	SaveRecord func(string) // stores a text beside the list of files
 }
 
-// Find returns the input files of a command as they are now. A path that is missing
-// or names no file is an error.
+// Find returns the input files of a command as they are now. A path that is missing,
+// or is neither a file nor a directory, is an error.
 func (m *Memory) Find(ctx context.Context, q Query) (Found, error) {
 	stored := m.recall(q.listKey())
 	last := sync.OnceValue(func() list {
@@ -59,6 +71,10 @@ func (m *Memory) Find(ctx context.Context, q Query) (Found, error) {
 	found := Found{
 		Unmatched: s.unmatched, Remember: func() {}, Hidden: s.hidden.path, HiddenPattern: s.hidden.pattern,
 		ListPaths: s.listPaths, ListDiffering: func() map[string]string { return listDiffering(last().files, s.files) },
+		ListGone: func() []string { return listOnlyIn(last().files, s.files) },
+		ListNew:  func() []string { return listOnlyIn(s.files, last().files) },
+		FindLink: s.findLink, Attributes: s.attributes, AreEmpty: s.areEmpty,
+		Record: m.recall(q.recordKey()), SaveRecord: func(text string) { m.remember(q.recordKey(), text) },
 	}
 	if q.Key == nil {
 		return found, nil

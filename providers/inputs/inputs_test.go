@@ -34,7 +34,7 @@ func names(files []file) (paths []string) {
 
 func TestPatternsMatchAsInAShell(t *testing.T) {
 	dir := t.TempDir()
-	write(t, dir, "a.c", "src/b.c", "src/deep/er/c.c", "src/.hidden.c", "src/.git/d.c", "other/e.c", "[id].ts", "out.c")
+	write(t, dir, "a.c", "src/b.c", "src/deep/er/c.c", "src/.hidden.c", "src/.git/d.c", "other/e.c", "[id].ts", "out.c", "app/[slug]/page")
 	if err := os.Symlink(filepath.Join(dir, "other"), filepath.Join(dir, "src/link")); err != nil {
 		t.Fatal(err)
 	}
@@ -53,6 +53,10 @@ func TestPatternsMatchAsInAShell(t *testing.T) {
 		"{src,other}/[be].c": "other/e.c src/b.c",
 		"[id].ts":            "[id].ts",
 		"src/../other/*":     "other/e.c",
+		"src":                "src/.hidden.c src/b.c src/deep/er/c.c src/to_file.c",
+		"src/link":           "src/link/e.c",
+		"src/.git":           "src/.git/d.c",
+		"app/[slug]":         "app/[slug]/page",
 		"no/such/**":         "",
 		"*.rs":               "",
 	} {
@@ -80,7 +84,7 @@ func TestPathsThatAreNoFilesAreErrors(t *testing.T) {
 		"a":         "",
 		"b":         "input b is missing",
 		"a/b":       "input a/b is missing",
-		"sub":       "input sub is a directory: sub/** names the files in it",
+		"sub":       "",
 		"/dev/null": "input /dev/null is not a regular file",
 	} {
 		got := ""
@@ -129,7 +133,7 @@ func TestStampsDecideWhatIsRead(t *testing.T) {
 	dir := t.TempDir()
 	write(t, dir, "a")
 	path := filepath.Join(dir, "a")
-	there, _, err := look(path)
+	there, _, _, err := inspect(path)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -193,7 +197,7 @@ func TestMemoryIsReadBack(t *testing.T) {
 	}
 	text := m.Encode(map[string]bool{"exec#a": true})
 	again := &Memory{Load: func() []byte { return text }}
-	allow := cmp.AllowUnexported(list{}, file{}, stamp{})
+	allow := cmp.AllowUnexported(list{}, file{}, stamp{}, attributes{})
 	read, _ := decodeList(again.recall("exec#a"))
 	if d := cmp.Diff(list{"sum", files}, read, allow); d != "" {
 		t.Error(d)

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"os"
 	"path"
 	"path/filepath"
 	"slices"
@@ -41,17 +40,13 @@ func Match(pattern, name string, below bool) bool {
 	return false
 }
 
-// listFiles returns the files of a query, sorted by path, each once. It does not look
-// at the files that the query names, and returns the patterns without a file. expected
+// listFiles returns the files of a query, sorted by path, each once. It also
+// returns the patterns and directories without a file. expected
 // is the likely number of files: growing a long list copies it many times.
 func (w *walker) listFiles(expected int) (files []file, unmatched []string, err error) {
 	files = make([]file, 0, expected)
 	for _, text := range w.Patterns {
 		pattern := path.Clean(filepath.ToSlash(text))
-		if !IsPattern(pattern) && !w.AreOutputs {
-			files = append(files, file{path: pattern, named: true})
-			continue
-		}
 		before := len(files)
 		if w.AreOutputs {
 			files, err = w.walkOutput(files, pattern)
@@ -61,13 +56,7 @@ func (w *walker) listFiles(expected int) (files []file, unmatched []string, err 
 		if err != nil {
 			return nil, nil, fmt.Errorf("read %ss %s: %w", w.noun(), text, err)
 		}
-		if len(files) > before {
-			continue
-		}
-		// As in a shell, a name such as [id].ts that matches nothing stands for itself.
-		if _, err := os.Lstat(absolute(w.Dir, pattern)); err == nil && !w.AreOutputs {
-			files = append(files, file{path: pattern, named: true})
-		} else {
+		if len(files) == before {
 			unmatched = append(unmatched, text)
 		}
 	}
@@ -104,8 +93,6 @@ func dropGone(files []file) ([]file, error) {
 		case !f.named:
 		case f.state == isMissing:
 			missing = append(missing, f.path)
-		case f.state == isDirectory:
-			problem = cmp.Or(problem, fmt.Errorf("input %s is a directory: %s/** names the files in it", f.path, f.path))
 		default:
 			problem = cmp.Or(problem, fmt.Errorf("input %s is not a regular file", f.path))
 		}

@@ -12,7 +12,7 @@ import (
 
 // Memory holds the input files of the last success of each command. It only saves
 // work and names changes: without it every content is read again, and the sums are
-// the same. Outputs are then compared as a whole, and not file by file. It is safe for concurrent use.
+// the same. Outputs are then compared as a whole, and not file by file, and Found.Record is lost. It is safe for concurrent use.
 type Memory struct {
 	// Load returns the text that Encode returned in an earlier run, nil without one.
 	// It is called once, when a command with inputs is checked.
@@ -73,7 +73,7 @@ func (m *Memory) Encode(ids map[string]bool) []byte {
 	}
 	var body []byte
 	for _, id := range slices.Sorted(maps.Keys(m.lists)) {
-		if ids[strings.TrimSuffix(id, outputsSuffix)] {
+		if command, _, _ := strings.Cut(id, "\x00"); ids[command] {
 			body = appendText(appendText(body, id), m.lists[id])
 		}
 	}

@@ -1,5 +1,11 @@
 package inputs
 
+import (
+	"crypto/hmac"
+	"crypto/sha256"
+	"slices"
+)
+
 // outputsSuffix follows the id of a command in the key of its stored outputs. No id contains a zero byte.
 const outputsSuffix = "\x00generates"
 
@@ -10,6 +16,9 @@ func (q *Query) listKey() string {
 	}
 	return q.ID
 }
+
+// recordKey returns the key under which Found.Record is stored. settle 0.9 drops such entries.
+func (q *Query) recordKey() string { return q.listKey() + "\x00record" }
 
 // noun returns what errors call a file of q.
 func (q *Query) noun() string {
@@ -32,4 +41,20 @@ func listDiffering(last, now []file) map[string]string {
 		}
 	}
 	return digests
+}
+
+// listOnlyIn returns the paths of the files that others lacks. Both lists are sorted.
+func listOnlyIn(files, others []file) (paths []string) {
+	for i := range files {
+		if !hasPath(others, files[i].path) {
+			paths = append(paths, files[i].path)
+		}
+	}
+	return paths
+}
+
+// areEmpty reports whether no file has any content.
+func areEmpty(key []byte, files []file) bool {
+	empty := [sumLen]byte(hmac.New(sha256.New, key).Sum(nil))
+	return !slices.ContainsFunc(files, func(f file) bool { return f.sum != empty })
 }

@@ -30,6 +30,8 @@ type file struct {
 	stamp stamp
 	sum   [sumLen]byte // keyed, of its content
 
+	attributes attributes
+
 	isCurrent bool // state, stamp and sum come from the same view, so the file is not read again
 }
 
@@ -151,12 +153,29 @@ func findPath(files []file, path string) int {
 	return low
 }
 
+// hasPath reports whether the sorted files include path.
+func hasPath(files []file, path string) bool {
+	at := findPath(files, path)
+	return at < len(files) && files[at].path == path
+}
+
+// hasBelow reports whether the sorted files include a file below dir.
+func hasBelow(files []file, dir string) bool {
+	at := findPath(files, dir+"/")
+	return at < len(files) && strings.HasPrefix(files[at].path, dir+"/")
+}
+
+// isGone reports whether err means that a path leads nowhere, as a broken symlink or a loop of symlinks does.
+func isGone(err error) bool {
+	return errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.ENOTDIR) || errors.Is(err, syscall.ELOOP)
+}
+
 func (r *reader) readFile(ctx context.Context, f, known *file) error {
 	path := absolute(r.dir, f.path)
-	now, state, err := look(path)
-	f.state = state
+	now, state, attributes, err := inspect(path)
+	f.state, f.attributes = state, attributes
 	switch {
-	case errors.Is(err, fs.ErrNotExist), errors.Is(err, syscall.ENOTDIR):
+	case isGone(err):
 		return nil
 	case err != nil:
 		return model.WithoutPath(err)

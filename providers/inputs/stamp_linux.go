@@ -15,28 +15,32 @@ func openFile(path string) (*os.File, error) {
 	return os.NewFile(uintptr(fd), path), nil
 }
 
-// look returns the stamp and the kind of a path. It calls the system directly: os.Stat takes half
+// inspect returns the stamp, kind and attributes of a path. It calls the system directly: os.Stat takes half
 // as long again, and there may be ten thousand files.
-func look(path string) (s stamp, st state, err error) {
+func inspect(path string) (s stamp, st state, a attributes, err error) {
 	var info syscall.Stat_t
-	for {
-		if err = syscall.Stat(path, &info); err != syscall.EINTR {
-			break
+	for err = syscall.EINTR; err == syscall.EINTR; {
+		err = syscall.Lstat(path, &info)
+	}
+	if err == nil && info.Mode&syscall.S_IFMT == syscall.S_IFLNK {
+		a.target, _ = os.Readlink(path) // if the symlink is gone by now, Stat fails too
+		for err = syscall.EINTR; err == syscall.EINTR; {
+			err = syscall.Stat(path, &info)
 		}
 	}
 	if err != nil {
-		return s, isMissing, err
+		return s, isMissing, a, err
 	}
 	switch info.Mode & syscall.S_IFMT {
 	case syscall.S_IFREG:
-		st = isFile
+		st, a.isExecutable = isFile, info.Mode&ownerExecutes != 0
 	case syscall.S_IFDIR:
 		st = isDirectory
 	default:
 		st = isSpecial
 	}
 	if info.Blocks == 0 { // as in /proc and /sys, where a content changes and its times do not
-		return stamp{}, st, nil
+		return stamp{}, st, a, nil
 	}
-	return stamp{info.Size, info.Mtim.Nano(), info.Ctim.Nano(), info.Ino, uint64(info.Dev)}, st, nil
+	return stamp{info.Size, info.Mtim.Nano(), info.Ctim.Nano(), info.Ino, uint64(info.Dev)}, st, a, nil
 }

@@ -1,13 +1,10 @@
 package inputs
 
 import (
-	"errors"
 	"io/fs"
 	"os"
 	"path"
 	"slices"
-	"strings"
-	"syscall"
 
 	"github.com/bmatcuk/doublestar/v4"
 
@@ -20,6 +17,8 @@ type walker struct {
 	dirs   map[string][]fs.DirEntry // the directories that have been read, by absolute path
 	hidden []hiddenEntry            // the entries that a pattern DIR/** has left out
 	only   []fileset.Pattern        // if not nil, the walk is limited to these directory trees
+	links  []link                   // the symlinks that ** has not followed
+	state  string                   // the state directory as the walk has reached it, with a final slash; "" until then
 }
 
 // dropUnrelated removes the command's own outputs from q if no pattern can match them. Commands with the same inputs and
@@ -27,9 +26,7 @@ type walker struct {
 func (q *Query) dropUnrelated() {
 	var patterns []fileset.Pattern
 	for _, text := range q.Patterns {
-		if IsPattern(text) {
-			patterns = append(patterns, fileset.Pattern{Base: fileset.Parse(q.Dir, text).Base})
-		}
+		patterns = append(patterns, fileset.Pattern{Base: fileset.Parse(q.Dir, text).Base}) // a plain path may be a directory
 	}
 	isUnrelated := func(name string) bool { return !slices.ContainsFunc(patterns, fileset.Pattern{Base: name}.MayOverlap) }
 	q.Except = slices.DeleteFunc(slices.Clone(q.Except), func(name string) bool { return isUnrelated(path.Clean(name)) })
@@ -54,26 +51,30 @@ func (q *Query) skips(name string, isDir bool) bool {
 // walk adds the files below base that glob matches. It does not enter symlinks to directories. Without withHidden, a
 // hidden name matches only if the glob has its dot.
 func (w *walker) walk(files []file, base, glob string, withHidden bool) ([]file, error) {
-	add := func(name string, _ fs.DirEntry) error {
-		if base != "." {
-			name = strings.TrimSuffix(base, "/") + "/" + name
-		}
-		if !w.skips(name, false) && !w.isOutside(name, false) {
-			files = append(files, file{path: name})
-		}
-		return nil
-	}
-	options := []doublestar.GlobOption{doublestar.WithNoFollow(), doublestar.WithFilesOnly(), doublestar.WithFailOnIOErrors()}
-	if !withHidden {
-		options = append(options, doublestar.WithNoHidden())
-	}
-	tree := directory{FS: os.DirFS(absolute(w.Dir, base)), walker: w, base: base, notesHidden: (glob == "**" || glob == "**/*") && !withHidden}
-	err := doublestar.GlobWalk(tree, glob, add, options...)
-	return files, err
+	return directory{walker: w, base: base, glob: glob, withHidden: withHidden}.walk(files)
 }
 
-// walkInput adds the files that one pattern of `inputs` matches. It may add a file twice.
-func (w *walker) walkInput(files []file, pattern string) ([]file, error) {
+// walkInput adds the files that one item of `inputs` stands for. It may add a file twice.
+func (w *walker) walkInput(files []file, text string) (_ []file, err error) {
+	if IsPattern(text) {
+		before := len(files)
+		if files, err = w.walkPattern(files, text); err != nil || len(files) > before {
+			return files, err
+		}
+		// As in a shell, a name such as [id].ts that matches nothing stands for itself.
+		if _, missing := os.Lstat(absolute(w.Dir, text)); missing != nil {
+			return files, nil //nolint:nilerr // the pattern counts as unmatched
+		}
+	}
+	_, kind, found, _ := inspect(absolute(w.Dir, text)) // reading the file reports the error
+	if kind != isDirectory {
+		return append(files, file{path: text, named: true}), nil
+	}
+	return directory{walker: w, base: text, isInputTree: true}.walkAll(files, found)
+}
+
+// walkPattern adds the files that one pattern of `inputs` matches.
+func (w *walker) walkPattern(files []file, pattern string) ([]file, error) {
 	base, glob := doublestar.SplitPattern(pattern)
 	files, err := w.walk(files, base, glob, false)
 	if err != nil || w.WithHidden == nil {
@@ -107,45 +108,17 @@ func (w *walker) walkOutput(files []file, text string) (_ []file, err error) {
 	}
 	if len(files) == before && err == nil { // a plain path, or a name such as [id].js
 		var kind state
-		_, kind, err = look(absolute(w.Dir, text))
+		var found attributes
+		_, kind, found, err = inspect(absolute(w.Dir, text))
 		if kind == isDirectory {
-			return w.walk(files, text, "**", true)
+			return directory{walker: w, base: text}.walkAll(files, found)
 		}
 		if kind == isFile {
 			files = append(files, file{path: text})
 		}
 	}
-	if errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.ENOTDIR) {
+	if isGone(err) {
 		return files, nil
 	}
 	return files, err
-}
-
-// directory is the tree below the base of a pattern. It reads each directory once, and excluded directories not at all.
-type directory struct {
-	fs.FS
-	walker      *walker
-	base        string
-	notesHidden bool
-}
-
-// ReadDir returns the entries of a directory.
-func (d directory) ReadDir(name string) ([]fs.DirEntry, error) {
-	w, dir := d.walker, path.Join(d.base, name)
-	if w.skips(dir, true) || w.isOutside(dir, true) {
-		return nil, nil
-	}
-	key := absolute(w.Dir, dir)
-	entries, isKnown := w.dirs[key]
-	if !isKnown {
-		var err error
-		if entries, err = fs.ReadDir(d.FS, name); err != nil {
-			return nil, err
-		}
-		w.dirs[key] = entries
-	}
-	if d.notesHidden {
-		w.noteHidden(d.base, dir, entries)
-	}
-	return entries, nil
 }

@@ -1,20 +1,25 @@
 package exec
 
 import (
+	"cmp"
 	"context"
+	"slices"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/fileset"
 )
 
 // fileCheck compares `inputs` and `generates` with the last success, during one Check.
 type fileCheck struct {
 	command *command
 	ask     model.Ask
+	who     account
 	dir     string
 	creates []string
 
 	now           inputState
 	outputsDiffer bool
+	isUpToDate    bool
 }
 
 // read implements model.Guards.ReadInputs.
@@ -27,7 +32,13 @@ func (f *fileCheck) read(ctx context.Context) (due string, warnings []string, er
 		due, err = i.compareOutputs(ctx, f.dir, &f.ask)
 		f.outputsDiffer = due != ""
 	}
-	return due, f.now.warnings(f.ask), err
+	f.isUpToDate = due == "" && err == nil
+	for _, pattern := range f.now.files.Unmatched {
+		if !f.ask.Early { // a dependency that has yet to act may create the file
+			warnings = append(warnings, "inputs "+pattern+" matches no file"+i.explainUnmatched(ctx, f.dir, pattern))
+		}
+	}
+	return due, warnings, err
 }
 
 // complete adds the results of read to the decision. f is nil for a command without `inputs`.
@@ -37,8 +48,10 @@ func (f *fileCheck) complete(d *model.Decision) {
 	}
 	d.Brief.Detail = f.now.files.describeHidden()
 	if !d.Act {
+		f.completeSkipped(d)
 		return
 	}
+	d.Notes = append(d.Notes, f.now.files.describeLink()...)
 	if !f.ask.Early {
 		d.InputSum = f.now.files.Sum
 	}
@@ -51,6 +64,61 @@ func (f *fileCheck) complete(d *model.Decision) {
 			d.Causes[n].Property = "generates"
 		}
 	}
+}
+
+// completeSkipped adds the note on a changed variable. If the inputs have no record, as after an upgrade, it stores their
+// present attributes, so that later changes count.
+func (f *fileCheck) completeSkipped(d *model.Decision) {
+	if !f.isUpToDate || f.ask.Early {
+		return
+	}
+	files := &f.now.files
+	last, isRecorded := files.readRecord(files.Sum)
+	if !isRecorded && f.ask.RemembersState && !f.ask.IsAside {
+		files.saveRecord(newRecord(files))
+	}
+	switch note := f.command.describeChangedVariable(f.who, last.Variables); {
+	case note == "":
+	case f.command.inputs.InPipeline:
+		d.Brief.Detail = note
+	default:
+		d.Notes = append(d.Notes, note)
+	}
+}
+
+// recordInputs stores the inputs that a successful command has read, and sets effect.LastState.
+func (c *command) recordInputs(ctx context.Context, who account, dir string, read *inputState, effect *model.Effect) {
+	read.files.Remember()
+	effect.LastState = read.text()
+	creates := c.creates(dir)
+	now, err := c.inputs.read(ctx, dir, creates, c.relevantTexts, false)
+	hasChanged := now.files.Sum != read.files.Sum && (err == nil || ctx.Err() == nil) // after an error, an input is gone
+	if hasChanged && !c.inputs.lacksOnlyDeclared(ctx, dir, creates) {
+		effect.LastState = changedMark + effect.LastState
+		effect.Warnings = append(effect.Warnings, now.warnChanged(read, err)...)
+	}
+	r := newRecord(&read.files, &now.files) // the command may have made its own input executable
+	r.Variables = c.sumVariables(who)
+	read.files.saveRecord(r)
+}
+
+// lacksOnlyDeclared reports whether the inputs differ from the stored list only by deleted files that a `file` resource
+// writes. The next apply writes such a file again, so a command that consumes it would otherwise run in every apply.
+func (i *inputs) lacksOnlyDeclared(ctx context.Context, dir string, creates []string) bool {
+	var declared *fileset.Set
+	for _, in := range i.resolved {
+		declared = cmp.Or(declared, in.Declared)
+	}
+	isDeclared := func(name string) bool { return declared.Contains(joinDir(dir, name), false) }
+	q := i.newQuery(dir, creates, i.Key(false))
+	q.Patterns = slices.DeleteFunc(slices.Clone(q.Patterns), func(text string) bool {
+		return !i.IsPattern(text) && isDeclared(text) && listMissing([]string{joinDir(dir, text)}) != nil
+	})
+	now, err := i.Find(ctx, q)
+	if err != nil || len(now.ListDiffering()) > 0 {
+		return false
+	}
+	return !slices.ContainsFunc(now.ListGone(), func(name string) bool { return !isDeclared(name) })
 }
 
 // updateStamps stores the new times of files whose content is unchanged, so that the next run need not hash them.

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/disk"
 	"github.com/settle-cm/settle/model/fileset"
 )
 
@@ -21,6 +22,11 @@ type Inputs struct {
 	// missing. nil: there is no key.
 	Key      func(create bool) []byte
 	HasState bool // later runs may know what this one has read
+
+	BackupDir string // of this run; it gets the outputs that a second start of a command has replaced
+	// IsSecretVariable reports whether settle hides the value of an inherited variable. It may be nil.
+	IsSecretVariable func(name, value string) bool
+	InPipeline       bool // the run is a CI job, in which many variables differ from the previous job
 
 	IsPattern func(text string) bool
 	IsValid   func(pattern string) bool
@@ -40,6 +46,7 @@ type InputQuery struct {
 	Outputs    fileset.Set        // the command's own outputs, which no pattern matches either
 	WithHidden []fileset.Pattern  // the directory trees in which patterns match hidden files too
 	AreOutputs bool               // Patterns are from `generates`: they match as in a fileset.Set, and a path may be missing
+	StateDir   string             // absolute; a pattern that starts above it leaves out settle's files in it
 }
 
 // InputFiles are the input files of a command at one moment.
@@ -56,6 +63,17 @@ type InputFiles struct {
 	HiddenPattern string                   // a pattern that would include Hidden
 	ListPaths     func() []string          // returns the paths of all files
 	ListDiffering func() map[string]string // returns the digests of the files that are new or changed since Compared, by path
+	ListGone      func() []string          // returns the paths of the files that no longer exist since Compared
+	ListNew       func() []string          // returns the paths of the files that did not exist at Compared
+	// FindLink returns a symlink to a directory whose files are left out, and a pattern that would include them.
+	FindLink func() (link, pattern string)
+
+	// Attributes has a digest for each execute bit and each symlink, with the path as its value. Sum covers neither.
+	Attributes map[string]string
+	AreEmpty   bool // no output has any content
+
+	Record     string       // the text of the latest SaveRecord, which may be from an earlier run; "" if there is none
+	SaveRecord func(string) // stores a text beside the list of files
 }
 
 // inputs are the inputs of one command as declared.
@@ -85,8 +103,10 @@ func (i *inputs) decode(b *model.Body, creates []string) {
 			in := &i.resolved[n]
 			if in.Pattern = fileset.Parse(i.cwd, text); in.Rest != "" {
 				in.Exclude = excluded
+			} else {
+				in.Below = excluded
 			}
-			b.Reads = append(b.Reads, i.readPath(path, in))
+			b.Reads = append(b.Reads, i.readPath(text, in))
 		}
 	}
 	for _, path := range creates {
@@ -98,14 +118,20 @@ func (i *inputs) decode(b *model.Body, creates []string) {
 
 // readPath returns an input in the form that the loader compares with the paths that other
 // resources make.
-func (i *inputs) readPath(path string, in *fileset.Input) model.ReadPath {
-	if !i.IsPattern(path) {
+func (i *inputs) readPath(text string, in *fileset.Input) model.ReadPath {
+	path := i.absolute(text)
+	if in.Rest == "" {
 		return model.ReadPath{Path: path, By: model.ByInputs, Input: in}
 	}
+	glob := path
+	if !filepath.IsAbs(text) {
+		glob = filepath.Join(escapeWildcards(i.cwd), text)
+	}
 	return model.ReadPath{
-		Path: i.Base(path), By: model.ByInputs, Pattern: path, Input: in,
+		Path: in.Base, By: model.ByInputs, Pattern: path, Input: in,
 		Match: func(name string, below bool) bool {
-			return i.Match(path, name, below) && !in.Exclude.Cover(name, below)
+			isLiteral := disk.IsWithin(name, path) // such as app/[slug], which stands for itself if it matches nothing
+			return (isLiteral || i.Match(glob, name, below)) && !in.Exclude.Cover(name, below)
 		},
 	}
 }
@@ -167,17 +193,6 @@ func sumTexts(key []byte, texts []string) string {
 	return base64.RawURLEncoding.EncodeToString(mac.Sum(nil)[:16])
 }
 
-// warnings returns a warning for each pattern without a file. While resources upstream
-// have yet to act, a missing file may still come.
-func (s *inputState) warnings(ask model.Ask) (list []string) {
-	for _, pattern := range s.files.Unmatched {
-		if !ask.Early {
-			list = append(list, "inputs "+pattern+" matches no file")
-		}
-	}
-	return list
-}
-
 // warnChanged returns a warning when the inputs are others than those that were read before the
 // command started. err is the error of reading them again.
 func (s *inputState) warnChanged(before *inputState, err error) []string {
@@ -208,6 +223,8 @@ func (i *inputs) due(now *inputState, ask model.Ask) string {
 		changes = now.files.describe("input", last[0])
 	} else if changedMeanwhile {
 		changes = []string{"its inputs changed during its last run"}
+	} else if paths := now.files.listNewAttributes(); paths != nil {
+		changes = []string{"input " + model.ListPaths(paths) + " has a new execute bit or symlink target"}
 	} else {
 		now.files.updateStamps(&ask)
 	}

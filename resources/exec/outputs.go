@@ -9,7 +9,6 @@ import (
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/fileset"
-	"github.com/settle-cm/settle/model/shelltext"
 )
 
 // A command with `generates` appends a digest of its outputs to the three digests in its LastState. That state outlasts a
@@ -21,9 +20,9 @@ var generatesProperty = model.Property{
 	Meaning: "files that the command writes, as paths and patterns: it also runs when they differ from its last success. It needs inputs",
 	More: `Patterns are written as under inputs, but they match hidden files too, and a directory stands for all files in it. settle compares names and contents, and stores no copies. Resources that read these files wait for the command.
 
-The command fails if an item matches no file afterwards. It also fails if it runs only because outputs differ, and leaves one of these as it found it.
+The command fails if an item matches no file afterwards. If it runs only because outputs differ, and leaves one of these as it found it, settle moves that file aside and starts the command once more. The command then has to write the same file, or the file of its last success.
 
-If the outputs are the same before the command, after it and at its last success, it counts as unchanged, and refreshes no subscriber. The first success after a failure counts as a change.`,
+If the outputs are the same before the command, after it and at its last success, it counts as unchanged, and refreshes no subscriber. It counts as a change if it leaves other execute bits or symlinks than at its last success, or if its previous attempt failed.`,
 	Example: `[dist, "!dist/cache"]`,
 }
 
@@ -146,89 +145,4 @@ func (i *inputs) compareOutputs(ctx context.Context, dir string, ask *model.Ask)
 	}
 	now.updateStamps(ask)
 	return "", nil
-}
-
-// build is one attempt of a command with `generates`. The methods of a nil build do nothing.
-type build struct {
-	inputs        *inputs
-	dir           string
-	lastState     string
-	lastSum       string // the digest of the outputs in lastState
-	isRepair      bool   // the outputs are the only reason for the attempt
-	before, after InputFiles
-}
-
-// beginBuild reads the outputs before the command starts. It returns nil for a command without `generates`.
-func (i *inputs) beginBuild(ctx context.Context, dir, lastState string, isRepair bool) *build {
-	if !i.hasOutputs() {
-		return nil
-	}
-	b := &build{inputs: i, dir: dir, lastState: lastState, isRepair: isRepair}
-	_, b.lastSum = splitState(lastState)
-	b.before, _ = i.readOutputs(ctx, dir) // unreadable outputs count as different, and the command may replace them
-	return b
-}
-
-// verify reads the outputs after the command, and returns why the attempt has failed, or nil. failure is the command's own
-// error. It sets effect.LastState to the previous state plus failedMark. Run overwrites that after a success.
-func (b *build) verify(ctx context.Context, effect *model.Effect, failure error) error {
-	if b == nil {
-		return failure
-	}
-	var err error
-	b.after, err = b.inputs.readOutputs(ctx, b.dir)
-	unrepaired := b.listUnrepaired()
-	if b.lastSum != "" {
-		effect.LastState = strings.TrimSuffix(b.lastState, failedMark) + failedMark
-	}
-	switch {
-	case failure != nil:
-		return failure
-	case err != nil:
-		return err
-	case len(b.after.Unmatched) > 0:
-		return fmt.Errorf("it did not generate %s", model.ListPaths(b.after.Unmatched))
-	case b.isRepair && len(unrepaired) > 0:
-		effect.Notes = append(effect.Notes, "its outputs differ from its last success; if the command does not write that file, "+
-			"exclude it with ! under generates; if the file is correct, apply with --refresh "+shelltext.Quote(b.inputs.ref.String())+
-			"; otherwise delete the outputs and apply again")
-		return fmt.Errorf("it did not restore %s", model.ListPaths(unrepaired))
-	}
-	return nil
-}
-
-// listUnrepaired returns the outputs that differ from the last success, and that the command has left as it found them.
-// A tool such as make takes a damaged file for up to date. Only contents count, because go build also gives such a file a
-// new modification time.
-func (b *build) listUnrepaired() (paths []string) {
-	if slices.Contains([]string{b.lastSum, b.before.Sum, b.after.Sum}, "") || b.before.Sum == b.lastSum {
-		return nil
-	}
-	if b.before.Compared == b.lastSum { // the list of files is only a cache, and may be missing
-		after := b.after.ListDiffering()
-		for name, digest := range b.before.ListDiffering() {
-			if after[name] == digest {
-				paths = append(paths, name)
-			}
-		}
-	}
-	if len(paths) == 0 && b.after.Sum == b.before.Sum {
-		return b.inputs.outputs.patterns
-	}
-	slices.Sort(paths)
-	return paths
-}
-
-// record adds the outputs to the effect of a success. Comparing only with the last success would lose a refresh: a
-// subscriber may have edited the outputs, and the command has then reverted that edit.
-func (b *build) record(effect *model.Effect) {
-	if b == nil || b.after.Sum == "" {
-		return
-	}
-	b.after.Remember()
-	effect.LastState += " " + b.after.Sum
-	if b.after.Sum == b.before.Sum && b.after.Sum == b.lastSum && !strings.HasSuffix(b.lastState, failedMark) {
-		effect.Unchanged = true
-		effect.Reason = "it ran, and its outputs are the same"
-	}
 }

@@ -3,6 +3,8 @@ package exec
 import (
 	"context"
 	"fmt"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -15,6 +17,10 @@ type fileList struct {
 	patterns []string // and paths
 	excluded []string // the items that begin with !, without it
 }
+
+// joinedStars matches ** at the beginning of a longer name, as in src/**.c. There it means the same as *, although the path
+// filters of GitHub read it as recursive.
+var joinedStars = model.Pattern(`(^!?|/)\*\*([^/*,}])`)
 
 // decodeList validates the items of `inputs` or `generates`.
 func (i *inputs) decodeList(b *model.Body, property string) (list fileList) {
@@ -30,6 +36,10 @@ func (i *inputs) decodeList(b *model.Body, property string) (list fileList) {
 			list.excluded = append(list.excluded, text)
 		default:
 			list.patterns = append(list.patterns, text)
+		}
+		if meant := joinedStars().ReplaceAllString(v.Text, "$1**/*$2"); meant != v.Text {
+			b.WarnAt(v.Pos, property, fmt.Sprintf("** in %q does not enter subdirectories", v.Text), fmt.Sprintf("write %q, or a single *", meant))
+			b.Warnings[len(b.Warnings)-1].Note = true
 		}
 	}
 	if len(items) > 0 && len(list.excluded) == len(items) {
@@ -67,10 +77,14 @@ func (i *inputs) newQuery(dir string, creates []string, key []byte) InputQuery {
 }
 
 // listLent returns the inputs for Site.Lend. Lend expands only plain patterns, so it gets the paths of the files if
-// exclusions or hidden files matter.
+// exclusions, directories or hidden files matter.
 func (i *inputs) listLent(ctx context.Context, cmd *model.Command) ([]string, error) {
-	isPlain := len(i.excluded) == 0 && !slices.ContainsFunc(i.resolved, func(in fileset.Input) bool { return in.WithHidden != nil })
-	if isPlain || cmd.User == nil {
+	if cmd.User == nil {
+		return i.patterns, nil
+	}
+	hasHidden := slices.ContainsFunc(i.resolved, func(in fileset.Input) bool { return in.WithHidden != nil })
+	hasDirectory := slices.ContainsFunc(i.patterns, func(text string) bool { return isDirectory(joinDir(cmd.Dir, text)) })
+	if len(i.excluded) == 0 && !hasHidden && !hasDirectory {
 		return i.patterns, nil
 	}
 	found, err := i.Find(ctx, i.newQuery(cmd.Dir, nil, nil))
@@ -86,4 +100,63 @@ func (f *InputFiles) describeHidden() string {
 		return ""
 	}
 	return fmt.Sprintf("** leaves out the hidden %s; add %q to inputs to include it, or %q to exclude it", f.Hidden, f.HiddenPattern, "!"+f.Hidden)
+}
+
+// describeLink returns a note if the inputs leave out the files behind a symlink to a directory.
+func (f *InputFiles) describeLink() []string {
+	if f.FindLink == nil { // the inputs were not read
+		return nil
+	}
+	link, pattern := f.FindLink()
+	if link == "" {
+		return nil
+	}
+	const format = "inputs leave out the files behind the symlink %s; add %q to inputs to include them, or %q to exclude them"
+	return []string{fmt.Sprintf(format, link, pattern, "!"+link)}
+}
+
+// explainUnmatched returns why an item of `inputs` misses files that exist, as the end of a sentence, or "".
+func (i *inputs) explainUnmatched(ctx context.Context, dir, text string) string {
+	matches := func(pattern string, excluded fileset.Exclusions) bool {
+		found, err := i.Find(ctx, InputQuery{ID: i.ref.String(), Dir: dir, Patterns: []string{pattern}, Exclude: excluded})
+		return err == nil && found.Unmatched == nil
+	}
+	excluded := parsePatterns(dir, i.excluded)
+	literal, tree := escapeBrackets.Replace(text), strings.TrimSuffix(text, "/")+"/**"
+	switch {
+	case excluded != nil && !matches(text, excluded) && matches(text, nil):
+		return ", because an item with ! excludes its files, wherever that item stands; exclude less"
+	case literal != text && matches(literal, excluded):
+		return ", because brackets are wildcards; write '" + literal + "'"
+	case i.IsPattern(text) && !strings.HasSuffix(text, "**") && matches(tree, excluded):
+		return fmt.Sprintf(", only directories; write %q", tree)
+	}
+	return ""
+}
+
+var escapeBrackets = strings.NewReplacer("[", `\[`, "]", `\]`)
+
+// escapeWildcards returns a pattern that matches exactly path.
+func escapeWildcards(path string) string {
+	var pattern []byte
+	for _, c := range []byte(path) {
+		if strings.IndexByte(`\*?[]{}`, c) >= 0 {
+			pattern = append(pattern, '\\')
+		}
+		pattern = append(pattern, c)
+	}
+	return string(pattern)
+}
+
+// joinDir returns the clean absolute path of name for a command that runs in dir.
+func joinDir(dir, name string) string {
+	if filepath.IsAbs(name) {
+		return filepath.Clean(name)
+	}
+	return filepath.Join(dir, name)
+}
+
+func isDirectory(path string) bool {
+	info, err := os.Stat(path)
+	return err == nil && info.IsDir()
 }

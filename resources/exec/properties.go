@@ -42,12 +42,12 @@ If a command creates its paths and then fails, it runs again in the next run. se
 
 A refresh runs the command even if all paths exist, unless on_refresh is check.`,
 		Example: "/opt/app/bin/app"},
-	{Name: "inputs", Kind: model.Lines, Meaning: "files that the command reads, as paths and patterns: it runs when one of them has changed since its last success",
-		More: `The command runs when the content of a file has changed since its last success. New times alone do not count. It also runs when the command itself, its environment, path, stdin, cwd or user has changed, or when a path in creates is missing. Without state it runs every time.
+	{Name: "inputs", Kind: model.Lines, Meaning: "files that the command reads, as paths, directories and patterns: it runs when one of them has changed since its last success",
+		More: `The command runs when the content of a file has changed since its last success. A new execute bit and a new or retargeted symlink count too, but new times do not. It also runs when the command itself or its property environment, path, stdin, cwd or user has changed, or when a path in creates is missing. Without state it runs every time.
 
-Patterns are relative to cwd. * and ? match within a name, [abc] matches one of these characters, {a,b} one of these texts, and ** any number of directories, or none. Hidden files match only a pattern that begins with a dot, or in a directory that another command generates. Links to directories are not followed, and patterns skip the paths in creates and generates.
+A directory stands for all files in it, including hidden files, but without .git. Patterns are relative to cwd. * and ? match within a name, [abc] matches one of these characters, {a,b} one of these texts, and ** any number of directories, or none. Hidden files match only a pattern that begins with a dot, or in a directory that another command generates. Links to directories are not followed, and patterns skip the paths in creates and generates.
 
-An item such as "!**/*.md" excludes files or directories from all patterns of the list. It needs the quotes.
+An item such as "!**/*.md" excludes files or directories from all patterns and directories of the list. It needs the quotes.
 
 A missing path is an error, and a pattern without a file is a warning. The command waits for the resources that write its inputs.`,
 		Example: "[src/**/*.c, Makefile]"},

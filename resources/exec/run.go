@@ -50,7 +50,7 @@ func (c *command) decide(ctx context.Context, ask model.Ask) (model.Decision, er
 	guards.Exists = exists
 	var files *fileCheck
 	if len(c.inputs.patterns) > 0 {
-		files = &fileCheck{command: c, ask: ask, dir: dir, creates: guards.Creates}
+		files = &fileCheck{command: c, ask: ask, who: who, dir: dir, creates: guards.Creates}
 		guards.ReadInputs = files.read
 	}
 	guards.RunGuard = func(ctx context.Context, g model.Guard) (int, error) { return c.runGuard(ctx, who, g) }
@@ -183,11 +183,21 @@ func (c *command) Run(ctx context.Context, stage model.Stage) (model.Effect, err
 		return model.Effect{}, err
 	}
 	lastInputs, _ := splitState(stage.LastState)
-	isRepair := lastInputs == read.text() && !stage.Refreshed && len(absent) == 0
-	outputs := c.inputs.beginBuild(ctx, cmd.Dir, stage.LastState, isRepair)
+	isRepair := lastInputs == read.text() && !stage.Refreshed && len(absent) == 0 && read.files.listNewAttributes() == nil
+	outputs, err := c.beginBuild(ctx, cmd.Dir, stage.LastState, isRepair)
+	if err != nil {
+		return model.Effect{}, err
+	}
 	cmd.Started = stage.Started
-	c.connectOutput(&cmd, stage)
-	exit, err := c.startOwn(ctx, cmd)
+	start := func(cmd model.Command) (model.Exit, error) {
+		c.connectOutput(&cmd, stage)
+		return c.startOwn(ctx, cmd)
+	}
+	exit, err := start(cmd)
+	if c.verdict(exit, err) == nil && c.mayStartTwice(who) && outputs.moveDoubtful(ctx) {
+		exit, err = start(cmd)
+		exit.Began = true
+	}
 	accounts.Forget()
 	effect := model.Effect{
 		Began: exit.Began, Signal: exit.Signal, Output: exit.Output,
@@ -204,14 +214,8 @@ func (c *command) Run(ctx context.Context, stage model.Stage) (model.Effect, err
 	}
 	effect.Unchanged = slices.Contains(c.unchanged, exit.Code)
 	if stage.RemembersState && len(c.inputs.patterns) > 0 {
-		read.files.Remember()
-		effect.LastState = read.text()
-		now, err := c.inputs.read(ctx, cmd.Dir, creates, c.relevantTexts, false)
-		if now.files.Sum != read.files.Sum && (err == nil || ctx.Err() == nil) { // after an error, an input is gone
-			effect.LastState = changedMark + effect.LastState
-		}
-		effect.Warnings = append(effect.Warnings, now.warnChanged(&read, err)...)
-		outputs.record(&effect)
+		c.recordInputs(ctx, who, cmd.Dir, &read, &effect)
+		outputs.record(&effect, stage.Refreshed)
 	}
 	if c.log != "true" {
 		effect.Output, effect.Truncated = "", false

@@ -78,8 +78,10 @@ func SumInputs(ctx context.Context, m *model.Manifest, dir string) map[string]In
 // checkout. rest is "" for a path.
 type inputPattern struct {
 	base, rest   string
-	declaredBase string         // base as an absolute path of the manifest, with its symlinks
-	input        *fileset.Input // may be nil
+	declaredBase string           // base as an absolute path of the manifest, with its symlinks
+	input        *fileset.Input   // may be nil
+	others       []*fileset.Input // of other commands that list the same plain path, perhaps with other exclusions
+	isEnabled    bool             // the command of input
 }
 
 // locateInputs maps the results of ListInputs to their places in the checkout at top. It resolves symlinks before the
@@ -89,7 +91,7 @@ func locateInputs(m *model.Manifest, dir, top string) map[string]inputPattern {
 	for n := range m.Resources {
 		for _, read := range m.Resources[n].Footprint.Reads {
 			written, name := nameInput(m, read)
-			_, isKnown := patterns[name]
+			known, isKnown := patterns[name]
 			if name == "" || isKnown && m.Resources[n].Off != "" { // the loader does not complete the inputs of a disabled command
 				continue
 			}
@@ -99,7 +101,12 @@ func locateInputs(m *model.Manifest, dir, top string) map[string]inputPattern {
 				rest = written[len(base):]
 			}
 			if inside, err := filepath.Rel(top, git.Resolve(filepath.Join(dir, base))); err == nil && filepath.IsLocal(inside) {
-				patterns[name] = inputPattern{inside, rest, filepath.Join(m.Dir, base), read.Input}
+				p := inputPattern{base: inside, rest: rest, declaredBase: filepath.Join(m.Dir, base), input: read.Input}
+				p.isEnabled = m.Resources[n].Off == ""
+				if isKnown && rest == "" && known.isEnabled {
+					p.others = append(known.others, known.input)
+				}
+				patterns[name] = p
 			}
 		}
 	}
@@ -111,17 +118,19 @@ func (p inputPattern) matches(f *file) bool {
 	if f.isSubmodule && strings.HasPrefix(p.base+"/", f.name+"/") {
 		return true
 	}
-	if p.rest == "" {
-		return f.name == p.base && p.input.IsSource(p.declaredBase)
+	if p.rest == "" && f.name == p.base {
+		return p.input.IsSource(p.declaredBase)
 	}
 	below, isBelow := strings.CutPrefix(f.name, p.base+"/")
 	if !isBelow && p.base != "." {
 		return false
 	}
-	if below != p.rest && (!inputs.Match(p.rest, below, f.isSubmodule) || p.skipsHidden(below)) {
+	isNamed := p.rest == "" || strings.HasPrefix(below+"/", p.rest+"/") // app/[slug] may stand for itself
+	if !isNamed && (!inputs.Match(p.rest, below, f.isSubmodule) || p.skipsHidden(below)) {
 		return false
 	}
-	return p.input.IsSource(path.Join(p.declaredBase, below))
+	isSource := func(in *fileset.Input) bool { return in.IsSource(path.Join(p.declaredBase, below)) }
+	return isSource(p.input) || slices.ContainsFunc(p.others, isSource)
 }
 
 // skipsHidden reports whether name has a hidden element that only a leading wildcard of p matches. As in a shell, such a file is skipped.

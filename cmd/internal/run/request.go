@@ -84,7 +84,7 @@ type Request struct {
 
 // World returns the settings that resource types need: of this process and of the flags.
 func (j *Request) World() resources.World {
-	o := scope.WorldOptions{StateDir: j.StateDir, NoState: j.NoState, CleanEnv: j.CleanEnv, Grace: j.Grace, Masks: j.Masks}
+	o := scope.WorldOptions{StateDir: j.StateDir, NoState: j.NoState, CleanEnv: j.CleanEnv, Grace: j.Grace, Masks: j.Masks, InPipeline: j.InPipeline}
 	if j.Mode == mode.Plan {
 		o.Login = j.LastingLogin
 	}

@@ -252,6 +252,7 @@ func (r *run) collect(ctx context.Context) {
 	r.noteUnrequestedWriters()
 	r.noteGuessedWriters()
 	r.addControllerNotes()
+	report.Warnings = append(report.Warnings, noteEmptyOutputs(r.l.Whole, r.results)...)
 	r.err = cmp.Or(r.err, err, r.announceOnce())
 	report.Warnings = append(report.Warnings, r.last.Notes...)
 	if r.Mode == mode.Plan {

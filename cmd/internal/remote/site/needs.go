@@ -11,8 +11,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/bmatcuk/doublestar/v4"
-
 	"github.com/settle-cm/settle/cmd/internal/bounded"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/model"
@@ -154,12 +152,7 @@ func (i *inspector) peek(path string) []byte {
 // It omits generated inputs, which would replace the files that the host has built.
 func (i *inspector) findInputs(inputs []model.ReadPath) {
 	for _, read := range inputs {
-		if path, isLocal := Local(read.Path); isLocal && read.Pattern == "" && read.Input.IsSource(read.Path) {
-			i.Named = append(i.Named, path)
-		} else if pattern, isLocal := Local(read.Pattern); isLocal {
-			matches, _ := doublestar.FilepathGlob(pattern, doublestar.WithNoHidden(), doublestar.WithNoFollow(), doublestar.WithFilesOnly()) // the host reports a bad pattern
-			i.Named = append(i.Named, slices.DeleteFunc(matches, func(name string) bool { return !read.Input.IsSource(elsewhere + name) })...)
-		}
+		i.addInput(read)
 	}
 	if i.Manifest == nil {
 		return

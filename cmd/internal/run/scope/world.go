@@ -20,12 +20,13 @@ type WorldOptions struct {
 	Grace             time.Duration
 	Masks             *redact.Set
 	Login             string // see resources.World
+	InPipeline        bool
 }
 
 // NewWorld returns the settings for resource types that run on this machine. Load and Run.NewTable add what belongs to one
 // manifest.
 func NewWorld(o WorldOptions) resources.World {
-	w := resources.World{Environ: os.Environ(), CleanEnv: o.CleanEnv, Grace: o.Grace, Login: o.Login}
+	w := resources.World{Environ: os.Environ(), CleanEnv: o.CleanEnv, Grace: o.Grace, Login: o.Login, InPipeline: o.InPipeline}
 	if o.Masks != nil {
 		w.RedactCommand = o.Masks.CollectMasks
 	}
@@ -46,6 +47,9 @@ func (p *Project) bindRun(w resources.World, redactor model.Redactor) resources.
 func (p *Project) bindManifest(w resources.World, guest project.Guest) resources.World {
 	w = p.bindRun(w, func() func([]byte, bool) []byte { return p.Redactor.Stream() })
 	w.Inputs = p.InputFiles
+	w.IsSecretVariable = func(name, value string) bool {
+		return redact.ListEnvironSecrets([]string{name + "=" + value}) != nil || p.Redactor.Redact(value) != value
+	}
 	w.HasAccess = func() bool { return p.Whole != nil && p.Whole.Access != nil }
 	w.HandOver = func(ctx context.Context, isPreview bool) (isMeant, hasWorked bool) {
 		if p.HandOver == nil {

@@ -105,7 +105,8 @@ func readsOutput(r *model.Resource, e model.Edge, dependency *model.Resource) bo
 	}
 	for _, path := range dependency.Footprint.Creates.List() {
 		for _, read := range r.Footprint.Reads {
-			if disk.IsWithin(read.Path, path) || read.Match != nil && read.Match(path, false) {
+			isInDirectory := read.Match == nil && read.Input != nil && disk.IsWithin(path, read.Path) && read.Input.IsSource(path)
+			if disk.IsWithin(read.Path, path) || isInDirectory || read.Match != nil && read.Match(path, false) {
 				return true
 			}
 		}

@@ -1,0 +1,133 @@
+package inputs
+
+import (
+	"io/fs"
+	"os"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/bmatcuk/doublestar/v4"
+
+	"github.com/settle-cm/settle/providers/journal"
+)
+
+// AsidePrefix begins the name of a directory into which settle moves outputs while a command starts a second time. The
+// files in it are neither inputs nor outputs.
+const AsidePrefix = ".settle-aside-"
+
+// directory is the tree below the base of a pattern, as an fs.FS for doublestar. It reads each directory once, and excluded
+// directories not at all. Unlike os.DirFS, it accepts names that are not UTF-8.
+type directory struct {
+	walker      *walker
+	base, glob  string
+	withHidden  bool
+	isInputTree bool // `inputs` names base without a pattern, so .git and the directories under `creates` are left out
+}
+
+// walk adds the files that d.glob matches.
+func (d directory) walk(files []file) ([]file, error) {
+	add := func(name string, _ fs.DirEntry) error {
+		if d.base != "." {
+			name = strings.TrimSuffix(d.base, "/") + "/" + name
+		}
+		if !d.skips(name, false) {
+			files = append(files, file{path: name})
+		}
+		return nil
+	}
+	options := []doublestar.GlobOption{doublestar.WithNoFollow(), doublestar.WithFilesOnly(), doublestar.WithFailOnIOErrors()}
+	if !d.withHidden {
+		options = append(options, doublestar.WithNoHidden())
+	}
+	err := doublestar.GlobWalk(d, d.glob, add, options...)
+	return files, err
+}
+
+// walkAll adds all files in d.base, including hidden files. If d.base is a symlink, it adds the symlink too, so that its
+// target is compared.
+func (d directory) walkAll(files []file, base attributes) ([]file, error) {
+	d.glob, d.withHidden = "**", true
+	before := len(files)
+	files, err := d.walk(files)
+	if base.target != "" && len(files) > before {
+		files = append(files, file{path: d.base})
+	}
+	return files, err
+}
+
+// skips reports whether the walk leaves out the file or, with isDir, everything in the directory.
+func (d directory) skips(name string, isDir bool) bool {
+	w := d.walker
+	if d.isInputTree && name != d.base && (path.Base(name) == ".git" || isDir && w.skipsCreated(name)) {
+		return true
+	}
+	return w.skips(name, isDir) || w.isOutside(name, isDir) || w.isOwn(name, isDir)
+}
+
+// skipsCreated reports whether the command has the path under `creates`.
+func (w *walker) skipsCreated(name string) bool {
+	name = absolute(w.Dir, name)
+	return slices.ContainsFunc(w.Except, func(created string) bool { return path.Clean(created) == name })
+}
+
+// isOwn reports whether settle itself has written the file or directory.
+func (w *walker) isOwn(name string, isDir bool) bool {
+	if isDir && strings.HasPrefix(path.Base(name), AsidePrefix) {
+		return true
+	}
+	below, isInState := strings.CutPrefix(name, w.state)
+	return w.state != "" && isInState && journal.IsOwn(below)
+}
+
+// noteState records dir if it is the state directory. Either path may lead through symlinks.
+func (w *walker) noteState(dir string) {
+	if path.Base(dir) != path.Base(w.StateDir) {
+		return
+	}
+	found, err := os.Stat(absolute(w.Dir, dir))
+	if state, stateErr := os.Stat(w.StateDir); err == nil && stateErr == nil && os.SameFile(found, state) {
+		w.state = dir + "/"
+	}
+}
+
+func (d directory) locate(name string) string { return absolute(d.walker.Dir, path.Join(d.base, name)) }
+
+// Open implements fs.FS. doublestar calls Stat and ReadDir instead.
+func (d directory) Open(name string) (fs.File, error) { return os.Open(d.locate(name)) }
+
+// Stat implements fs.StatFS.
+func (d directory) Stat(name string) (fs.FileInfo, error) {
+	info, err := os.Stat(d.locate(name))
+	if isGone(err) {
+		err = fs.ErrNotExist
+	}
+	return info, err
+}
+
+// ReadDir implements fs.ReadDirFS.
+func (d directory) ReadDir(name string) ([]fs.DirEntry, error) {
+	w, dir := d.walker, path.Join(d.base, name)
+	if d.skips(dir, true) {
+		return nil, nil
+	}
+	key := absolute(w.Dir, dir)
+	entries, isKnown := w.dirs[key]
+	if !isKnown {
+		var err error
+		if entries, err = os.ReadDir(key); err != nil {
+			return nil, err
+		}
+		w.dirs[key] = entries
+	}
+	if name != "." {
+		w.noteState(dir)
+	}
+	if !d.withHidden && (d.glob == "**" || d.glob == "**/*") {
+		w.noteHidden(d.base, dir, entries)
+	}
+	if !w.AreOutputs {
+		d.noteLinks(dir, entries)
+	}
+	return entries, nil
+}

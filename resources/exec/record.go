@@ -1,0 +1,63 @@
+package exec
+
+import (
+	"encoding/json"
+	"maps"
+	"slices"
+)
+
+// record is what settle stores about a command's inputs, or about its outputs, in addition to LastState. LastState cannot
+// grow, because settle 0.9 would then run the command again. Without a record, only names and contents are compared.
+type record struct {
+	Sum        string            `json:"sum"`                  // the InputFiles.Sum that the record belongs to
+	Attributes []string          `json:"attributes,omitempty"` // the sorted keys of InputFiles.Attributes
+	Variables  map[string]string `json:"variables,omitempty"`  // for inputs: the result of sumVariables
+	// IsIncomplete is for outputs. It is set if a later attempt exited 0 and did not restore a missing output.
+	IsIncomplete bool `json:"incomplete,omitempty"`
+}
+
+// newRecord returns a record for files, which also has the attributes of others.
+func newRecord(files *InputFiles, others ...*InputFiles) record {
+	r := record{Sum: files.Sum, Attributes: slices.Collect(maps.Keys(files.Attributes))}
+	for _, f := range others {
+		r.Attributes = slices.AppendSeq(r.Attributes, maps.Keys(f.Attributes))
+	}
+	slices.Sort(r.Attributes)
+	r.Attributes = slices.Compact(r.Attributes)
+	return r
+}
+
+// has reports whether r has the attribute with this digest.
+func (r record) has(digest string) bool {
+	_, isFound := slices.BinarySearch(r.Attributes, digest)
+	return isFound
+}
+
+// readRecord returns the stored record if it belongs to the files with this sum. A killed run may have left an older record.
+func (f *InputFiles) readRecord(sum string) (r record, ok bool) {
+	if f.Record == "" || json.Unmarshal([]byte(f.Record), &r) != nil || r.Sum != sum {
+		return record{}, false
+	}
+	return r, true
+}
+
+func (f *InputFiles) saveRecord(r record) {
+	text, _ := json.Marshal(r) // cannot fail for this type
+	f.SaveRecord(string(text))
+}
+
+// listNewAttributes returns the inputs that have become executable, and the new or retargeted symlinks. A lost attribute
+// does not count: CI artifacts drop both kinds, and running again would publish the damaged copy.
+func (f *InputFiles) listNewAttributes() (paths []string) {
+	if len(f.Attributes) == 0 {
+		return nil
+	}
+	last, isRecorded := f.readRecord(f.Sum)
+	for digest, path := range f.Attributes {
+		if isRecorded && !last.has(digest) {
+			paths = append(paths, path)
+		}
+	}
+	slices.Sort(paths)
+	return slices.Compact(paths)
+}

@@ -1,0 +1,163 @@
+package exec
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io/fs"
+	"maps"
+	"os"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/disk"
+	"github.com/settle-cm/settle/resources/exec/internal/aside"
+)
+
+// An output is doubtful if it differs from the last success, and the command has left it as it found it. Either the command
+// has written the same content, as after a build by hand, or it has trusted a damaged file. The disk does not show which,
+// so settle moves the file aside and starts the command once more.
+//
+// Files are never moved before the first start, because a command may read its output, as when it merges translations.
+// A third content is never accepted, because a command may resolve a missing lock file to other versions.
+
+// secondStart is the part of a build that decides doubtful outputs.
+type secondStart struct {
+	aside      aside.Dir
+	newOutputs map[string]fs.FileInfo // the outputs that the last success lacks, before the first start
+	moved      []string               // the doubtful outputs, once they are aside
+}
+
+// mayStartTwice reports whether repeating the command is harmless. A deployment with an `undo` command may keep only one
+// previous release, which a second start would overwrite. Another user's files are not moved with root's rights.
+func (c *command) mayStartTwice(who account) bool {
+	hasUndoCommand := c.undo != nil && c.undo.word == ""
+	return !hasUndoCommand && !c.reboots && who.credential == nil
+}
+
+// locateAside returns the place for the moved outputs of a command that runs in dir. It is in the checkout, so that a
+// rename reaches it, and so that it outlasts a lost state.
+func (c *command) locateAside(dir string) aside.Dir {
+	top := dir
+	if disk.IsWithin(dir, c.base.Dir) {
+		top = c.base.Dir
+	}
+	return aside.New(top, c.inputs.ref.String(), c.inputs.BackupDir)
+}
+
+// recoverMoved puts back the outputs that a killed run has left aside.
+func (b *build) recoverMoved() error {
+	saved, err := b.aside.Recover()
+	if saved != nil {
+		b.notes = append(b.notes, "settle has put back the outputs that a killed run had moved aside; "+
+			"what was in their place is in the backup, as "+model.ListPaths(saved))
+	}
+	return err
+}
+
+// statNewOutputs sets b.newOutputs.
+func (b *build) statNewOutputs() {
+	if !b.needsRepair() || !b.hasList() {
+		return
+	}
+	b.newOutputs = map[string]fs.FileInfo{}
+	for _, name := range b.before.ListNew() {
+		b.newOutputs[name], _ = os.Lstat(joinDir(b.dir, name)) // nil counts as untouched
+	}
+}
+
+// isForeign reports whether an output is new, and the command has not touched it. Something else has then written it.
+func (b *build) isForeign(name string) bool {
+	before, isNew := b.newOutputs[name]
+	if !isNew {
+		return false
+	}
+	now, err := os.Lstat(joinDir(b.dir, name))
+	if err != nil || before == nil {
+		return true
+	}
+	return os.SameFile(before, now) && before.ModTime().Equal(now.ModTime())
+}
+
+// moveDoubtful moves all doubtful outputs aside, or none. It reports whether the command has to start again.
+func (b *build) moveDoubtful(ctx context.Context) bool {
+	if b == nil || !b.needsRepair() {
+		return false
+	}
+	var err error
+	if b.after, err = b.inputs.readOutputs(ctx, b.dir); err != nil {
+		return false
+	}
+	names := b.listDoubtful()
+	if names == nil || slices.ContainsFunc(names, b.isForeign) {
+		return false
+	}
+	paths := make([]string, len(names))
+	for i, name := range names {
+		paths[i] = joinDir(b.dir, name)
+	}
+	if b.aside.Move(paths) == nil { // otherwise verify reports the doubtful outputs
+		b.moved = names
+	}
+	return b.moved != nil
+}
+
+// verifySecondStart is verify after a second start. It leaves no output aside.
+func (b *build) verifySecondStart(ctx context.Context, failure error) error {
+	first := b.after.ListDiffering()
+	var readErr error
+	b.after, readErr = b.inputs.readOutputs(ctx, b.dir)
+	restored, rejected, err := b.resolveMoved(first, cmp.Or(failure, readErr) == nil)
+	switch err = cmp.Or(err, readErr); {
+	case failure != nil:
+		return fmt.Errorf("%w; a second start without that file failed: %w", b.refuseUnrestored(b.moved), failure)
+	case err != nil:
+		return err
+	case rejected != nil:
+		return fmt.Errorf("%w, although it started twice", b.refuseUnrestored(rejected))
+	case len(b.after.Unmatched) > 0:
+		return fmt.Errorf("it did not generate %s", model.ListPaths(b.after.Unmatched))
+	case restored == nil:
+		return nil
+	}
+	// The first start may have built other outputs from a damaged file. make misses that within one tick of the clock.
+	maps.DeleteFunc(first, func(name, _ string) bool { _, isMoved := slices.BinarySearch(b.moved, name); return isMoved })
+	if paths := listEqual(first, b.after.ListDiffering()); paths != nil {
+		return fmt.Errorf("it built %s while %s was damaged; apply again", model.ListPaths(paths), model.ListPaths(restored))
+	}
+	return nil
+}
+
+// resolveMoved compares each moved output with the file that the second start has written, and deletes the copy, moves it
+// to the backup, or puts it back. first has the digests of the moved files. Without hasSucceeded, all files are put back.
+func (b *build) resolveMoved(first map[string]string, hasSucceeded bool) (restored, rejected []string, err error) {
+	var present []string
+	var differing map[string]string
+	if hasSucceeded {
+		present, differing = b.after.ListPaths(), b.after.ListDiffering()
+	}
+	for _, name := range b.moved {
+		path := joinDir(b.dir, name)
+		_, exists := slices.BinarySearch(present, name)
+		switch {
+		case exists && differing[name] == first[name]:
+			err = cmp.Or(err, b.aside.Delete(path))
+		case exists && differing[name] == "": // as at the last success
+			restored = append(restored, name)
+			err = cmp.Or(err, b.aside.BackUp(path))
+		default:
+			rejected = append(rejected, name)
+		}
+	}
+	if restored != nil && err == nil {
+		b.notes = append(b.notes, "it has replaced "+model.ListPaths(restored)+" with the content of its last success; "+
+			"to get the previous content back from the backup, give settle restore the flag --force")
+	}
+	return restored, rejected, cmp.Or(b.aside.PutBack(), err)
+}
+
+// describeSecondStart returns the reason for the command's row.
+func (b *build) describeSecondStart() string {
+	return strings.Join(b.before.describe("output", b.lastSum), ", ") + "; started twice"
+}
