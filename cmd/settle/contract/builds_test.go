@@ -74,7 +74,7 @@ type buildHistory struct {
 func (h *buildHistory) run(script string) (output string, ok bool) {
 	cmd := exec.CommandContext(h.t.Context(), "sh", "-ec", script)
 	cmd.Dir = h.dir
-	cmd.Env = append(os.Environ(), "BUILD="+h.command, "SETTLE_STATE_DIR="+filepath.Join(h.dir, "../state"))
+	cmd.Env = append(os.Environ(), "BUILD="+h.command, "SETTLE_STATE_DIR="+filepath.Join(h.dir, "../state"), "HOME="+filepath.Dir(h.dir))
 	out, err := cmd.CombinedOutput()
 	h.t.Logf("$ %s\n%s", script, out)
 	return string(out), err == nil
@@ -113,7 +113,7 @@ func (h *buildHistory) step(n int) {
 	}
 	_, isIdle := h.run("diff -rq -x '*.md' src ../before/src; diff -rq dist ../before/dist")
 	if out, ok := h.run("settle apply --parallel " + h.choose("1", "3")); !ok {
-		if event != "damage" || !strings.Contains(out, "it did not restore") {
+		if !strings.Contains(out, "it did not restore dist/stray") {
 			h.t.Fatal("the apply has failed")
 		}
 		h.mustRun("! settle apply")

@@ -1,0 +1,113 @@
+//go:build linux
+
+package contract_test
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/settle-cm/settle/testdata/tier"
+)
+
+// checkoutProject is a script that writes a project into the git checkouts 0 and 1, which share a state. dist/app prints
+// the number in src/main.go, and also contains the commit. dist/tool is a copy of src/tool, with its mode. If the file ../kill
+// exists, the second start of the build writes half a file, and kills settle.
+const checkoutProject = `git init -q; mkdir src; echo dist >.gitignore; echo tool >src/tool
+echo 'package main; func main() { println(0) }' >src/main.go
+printf 'module app\ngo 1.21\n' >go.mod
+cat >compile <<'END'
+echo "echo $(tr -dc 0-9 <src/main.go) >&2 # $PWD $(git rev-parse HEAD)" >dist/app; chmod +x dist/app
+END
+printf 'dist/app: src/main.go\n\tsh compile\n' >Makefile
+cat >build <<END
+if [ -e ../kill ] && ls -d .settle-aside-*; then rm ../kill; echo half >dist/app; kill -9 \$PPID \$\$; fi
+mkdir -p dist; cp -p src/tool dist/tool; $BUILD
+END
+cat >settle.yaml <<'END'
+edition: 3
+name: site
+defaults:
+  exec: {provider: shell}
+resources:
+  - exec:
+      - build: {command: . ./build, shell: [/bin/sh, -ec], inputs: src, generates: dist}
+      - publish: {command: rm -rf ../live; cp -Rp dist ../live, inputs: dist, relocatable: true}
+      - mirror: {command: rm -rf ../mirror; cp -Rp dist ../mirror, refreshonly: true, subscribe: exec#build}
+END
+git add -A; ` + commitAll + `; git clone -q . ../1; (cd ../1; ` + commitAll + ` -m other)`
+
+const commitAll = "git -c user.name=a -c user.email=a@example.org commit -q --allow-empty -am a"
+
+// TestBuildsInTwoCheckouts applies random events to a project whose program depends on the commit. A correct file must never
+// fail an apply, a damaged file must never be published, and a file that settle has moved must never be lost.
+func TestBuildsInTwoCheckouts(t *testing.T) {
+	commands := tier.Choose([]string{"sh compile", "make"}, []string{"sh compile", "make", "go build -buildvcs=true -o dist/app ./src"})
+	for _, command := range commands {
+		t.Run(strings.Fields(command)[0], func(t *testing.T) {
+			t.Parallel()
+			for _, program := range []string{"git", strings.Fields(command)[0]} {
+				if _, err := exec.LookPath(program); err != nil {
+					t.Skip(err)
+				}
+			}
+			h := &buildHistory{t: t, command: command, dir: t.TempDir(), random: rand.New(rand.NewPCG(1, uint64(len(command))))}
+			h.mustRun("mkdir 0")
+			h.dir = filepath.Join(h.dir, "0")
+			if strings.HasPrefix(command, "go ") {
+				h.mustRun("go telemetry off") // its background process would write into HOME after the test
+			}
+			h.mustRun(checkoutProject)
+			h.mustRun("settle apply")
+			for range tier.Choose(1, 3) {
+				events := []string{"edit", "by hand", "switch", "switch", "chmod", "damage", "kill"}
+				h.random.Shuffle(len(events), func(i, j int) { events[i], events[j] = events[j], events[i] })
+				for _, event := range events {
+					h.stepInCheckouts(event)
+				}
+			}
+		})
+	}
+}
+
+// stepInCheckouts causes one event, applies, and checks the result.
+func (h *buildHistory) stepInCheckouts(event string) {
+	h.t.Log("event:", event)
+	const age = "touch -ct 200001010000 dist/app; " // make would miss an edit within one tick of the clock
+	const byHand = "rm dist/app; sh -e build"
+	damage := fmt.Sprint("damage-", h.random.Uint32())
+	switch event {
+	case "edit":
+		h.mustRun(fmt.Sprintf("%ssed -i 's/[0-9]/%d/' src/main.go; %s", age, h.random.IntN(3), h.choose(":", commitAll)))
+	case "by hand":
+		h.mustRun(commitAll + "; " + byHand)
+	case "switch":
+		other := map[string]string{"0": "../1", "1": "../0"}[filepath.Base(h.dir)]
+		h.mustRun(fmt.Sprintf("diff -r src %[1]s/src || { cp src/main.go %[1]s/src; cd %[1]s; %[2]s}", other, age))
+		h.mustRun("cp -p src/tool " + other + "/src")
+		h.dir = filepath.Join(h.dir, other)
+	case "chmod":
+		h.mustRun("chmod -x src/tool; echo '#' >>src/tool; settle apply; test ! -x ../live/tool; chmod +x src/tool")
+	case "damage":
+		h.mustRun("echo " + damage + " >>dist/app")
+	case "kill":
+		h.mustRun(commitAll + "; " + byHand + "; touch ../kill; ! settle apply")
+		h.mustRun("test ! -e ../kill; test -z \"$(git status --porcelain -uall | grep aside)\"")
+	}
+	out, ok := h.run("settle apply")
+	if !ok {
+		// The last success may have built another commit, which the second start cannot restore.
+		if event != "damage" || !strings.Contains(out, "it did not restore dist/app, although it started twice") {
+			h.t.Fatal("the apply has failed")
+		}
+		h.mustRun("grep -q " + damage + " dist/app; rm dist/app; settle apply")
+	} else if event == "damage" && h.command != "sh compile" {
+		h.mustRun("grep -rq " + damage + " ../state/.backup")
+	}
+	h.mustRun(`test "$(dist/app 2>&1)" = "$(tr -dc 0-9 <src/main.go)"; test -z "$(grep -l damage- dist/app; ls -A | grep aside)"
+		for dir in ../live ../mirror; do diff -r dist $dir; test ! -x src/tool || test -x $dir/tool; done
+		settle plan --detailed-exitcode`)
+}
