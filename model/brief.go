@@ -43,4 +43,6 @@ type Surroundings struct {
 	Cwd       string `json:"cwd,omitempty"`
 	User      string `json:"user,omitempty"`
 	Variables string `json:"variables,omitempty"` // only the names, separated by commas, because a value may be a secret
+
+	IsInteractive bool `json:"interactive,omitempty"` // the command has `interactive: true`
 }

@@ -113,7 +113,8 @@ func (w *walk) actAsCloser(ctx context.Context, t Task, act Act) (model.Result, 
 			}
 		}
 		o := rest(late, stage)
-		if ctx.Err() != nil && o.Status == model.Failed && o.Signal == "SIGKILL" { // by the second signal
+		isEndedBySignal := o.Signal == "SIGKILL" || model.HasCause(o.Causes, model.CauseInterrupted) // the second, or Ctrl-C on the terminal
+		if ctx.Err() != nil && o.Status == model.Failed && isEndedBySignal {
 			o.Ignored, o.Causes = false, nil
 			endWith(&o, model.Interrupted, context.Cause(ctx))
 		}

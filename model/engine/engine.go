@@ -68,6 +68,8 @@ type Options struct {
 	Now            func() time.Time                               // for durations only
 	Outcomes       *model.Outcomes                                // gets what the resources of a preview will leave; may be nil
 
+	// HasTerminal makes each interactive command run alone, whatever Jobs is.
+	HasTerminal bool
 	// Grace is how long each closer may run once the context has ended; at least a second.
 	Grace time.Duration
 	// Skips reports whether Act will skip a resource without a Check. No opener runs for it. It may be nil.
@@ -124,6 +126,8 @@ type walk struct {
 	ended     int   // resources that have ended so far
 	followers []int // see listFollowers
 
+	isExclusive bool // the resource that started last has to run alone; see needsTerminal
+
 	creators map[int][]int // see findCreators
 	pairs    pairs
 }
@@ -149,6 +153,8 @@ type node struct {
 	isOutside   bool  // it is done, or left to a later walk
 	isOver      bool  // it is done, and so is everything upstream
 	peer        *peer // nil unless it joins
+
+	isInteractive bool // as in model.Surroundings
 
 	startedAt int      // walk.ended when it first started
 	endedAt   int      // the same when it had ended; 0 before
@@ -181,6 +187,7 @@ func newWalk(plan *model.Plan, opts Options) *walk {
 			journaled: r.Journaled() || len(plan.Memory.OwedTo(r)) > 0 || plan.Memory.UnfinishedIn(r) != "",
 			hasState:  !about.KeepsState && plan.Memory.LastStateOf(r) != "", reboots: about.Reboots,
 			watches: about.Watches && !opts.FailFast, joins: about.Joins && !about.Guarded && !r.Sensitive,
+			isInteractive: about.Surroundings.IsInteractive,
 		}
 	}
 	w.takeOverPasses()
@@ -209,7 +216,7 @@ func newWalk(plan *model.Plan, opts Options) *walk {
 // start starts ready resources while fewer than Jobs run. It ends the skipped ones
 // and those that are off at once.
 func (w *walk) start(ctx context.Context) {
-	for len(w.ready) > 0 && w.running < w.opts.Jobs && !w.stopped.Load() {
+	for len(w.ready) > 0 && w.hasFreeJob() && !w.stopped.Load() {
 		if ctx.Err() != nil {
 			w.stopped.Store(true)
 			return
@@ -231,6 +238,12 @@ func (w *walk) start(ctx context.Context) {
 			w.conclude(n, w.nodes[n].setback.result)
 			continue
 		}
+		isExclusive := w.needsTerminal(n)
+		if isExclusive && w.running+w.watching > 0 {
+			heap.Push(&w.ready, n)
+			return
+		}
+		w.isExclusive = isExclusive
 		task := w.task(n)
 		w.running++
 		if w.nodes[n].setback == nil {
