@@ -110,7 +110,7 @@ func (r *Files) main(path string, stdin io.Reader) (src manifests.Source, err er
 	f, err := os.Open(path)
 	switch {
 	case errors.Is(err, fs.ErrNotExist) && path == DefaultManifest:
-		return src, errors.New("no such file: name a manifest, or make one with settle init")
+		return src, explainMissingDefault()
 	case err != nil:
 		return src, ExplainError(err, suggestManifest(path))
 	}

@@ -1,0 +1,87 @@
+package argfiles
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strconv"
+
+	"github.com/settle-cm/settle/cmd/internal/git"
+	"github.com/settle-cm/settle/model/shelltext"
+)
+
+// FindNearest returns the path of the nearest DefaultManifest: in the working directory, or above it up to the root of the
+// git checkout. If there is none, it returns DefaultManifest, so that reading it gives the usual error.
+//
+// It refuses a manifest further up that belongs to another user. Anyone who can write to a parent directory, such as /tmp,
+// could otherwise choose the commands that run.
+func FindNearest() (string, error) {
+	path := findAbove()
+	switch {
+	case path == "":
+		return DefaultManifest, nil
+	case belongsToOther(path):
+		return "", fmt.Errorf("%s belongs to another user: if you trust it, name it with -f %s", path, shelltext.Quote(path))
+	}
+	return path, nil
+}
+
+// findAbove returns the nearest DefaultManifest above the working directory in its checkout. It returns "" if there is none,
+// or if the working directory has one. Like git, it follows the real parents, not the parents of a symlink in $PWD.
+func findAbove() string {
+	top := git.FindTop(".")
+	if top == "" || mayExist(DefaultManifest) {
+		return ""
+	}
+	up := ""
+	for dir := git.Resolve("."); dir != top && dir != filepath.Dir(dir); {
+		dir, up = filepath.Dir(dir), filepath.Join(up, "..")
+		if !mayExist(filepath.Join(dir, DefaultManifest)) {
+			continue
+		}
+		if git.Resolve(up) != dir { // filepath.Abs removes .. from $PWD, which would lead to the parent of a symlink
+			up = dir
+		}
+		return filepath.Join(up, DefaultManifest)
+	}
+	return ""
+}
+
+// mayExist is also true for a dangling symlink, so that a broken manifest is reported instead of being passed over.
+func mayExist(path string) bool {
+	_, err := os.Lstat(path)
+	return !errors.Is(err, fs.ErrNotExist)
+}
+
+// belongsToOther reports whether another user owns the file or the symlink at path, or the symlink's target.
+func belongsToOther(path string) bool {
+	for _, stat := range []func(string) (fs.FileInfo, error){os.Lstat, os.Stat} {
+		info, err := stat(path)
+		if err != nil { // reading the file reports the error
+			continue
+		}
+		if owner, isKnown := findOwner(info); isKnown && !isTrustedOwner(owner, os.Geteuid(), os.Getenv("SUDO_UID")) {
+			return true
+		}
+	}
+	return false
+}
+
+// isTrustedOwner accepts the files of the user who runs settle. Root also accepts the files of the user who ran sudo.
+func isTrustedOwner(owner, euid int, sudoUID string) bool {
+	return owner == euid || euid == 0 && strconv.Itoa(owner) == sudoUID
+}
+
+// explainMissingDefault returns the error for a working directory without DefaultManifest.
+func explainMissingDefault() error {
+	path := findAbove()
+	switch {
+	case path == "":
+		return errors.New("no such file: name a manifest, or make one with settle init")
+	case belongsToOther(path):
+		return fmt.Errorf("no such file, and %s belongs to another user: name a manifest that you trust", shelltext.Quote(path))
+	}
+	return fmt.Errorf("no such file, but the checkout has %s: name that manifest, or change to its directory", shelltext.Quote(path))
+}
