@@ -17,7 +17,9 @@ func (l *loaded) takeOutFacts() {
 		return
 	}
 	m := l.manifest
-	all, needed := m.Resources, l.markNeeded()
+	all, needed, requests := m.Resources, l.markNeeded(nil), mapRequests(m)
+	l.refuseOrdinaryUsers(requests)
+	l.noteRequestedFacts(needed, requests)
 	index := make([]int, len(all)) // new index by old index; -1 if removed
 	m.Resources = nil
 	for n := range all {
@@ -71,14 +73,15 @@ func (l *loaded) refuseWantedInside(all []model.Resource) {
 	}
 }
 
-// markNeeded reports, by resource index, which facts must still be read for a resource or a top-level key.
-func (l *loaded) markNeeded() []bool {
+// markNeeded reports, by resource index, which facts must still be read for a resource or a top-level key. It ignores
+// the users of the facts in requests, which may be nil.
+func (l *loaded) markNeeded(requests map[int]string) []bool {
 	all := l.manifest.Resources
 	needed := make([]bool, len(all))
 	for _, n := range slices.Backward(l.manifest.Order) {
 		r := &all[n]
 		needed[n] = r.Type == model.FactType && (needed[n] || slices.Contains(l.env.WantedFacts(), r.ID()))
-		if r.Type == model.FactType && !needed[n] || r.Off != "" {
+		if r.Type == model.FactType && !needed[n] || r.Off != "" || findRequestedFact(r, requests) >= 0 {
 			continue
 		}
 		for _, e := range r.Upstream {
@@ -122,7 +125,8 @@ func inheritFromFacts(all []model.Resource, index []int, r *model.Resource) {
 			continue
 		}
 		for _, further := range on.Upstream {
-			if !slices.ContainsFunc(slices.Concat(r.Upstream, edges), func(e model.Edge) bool { return e.On == further.On }) {
+			isSame := func(e model.Edge) bool { return e.On == further.On && (isRequest(all, e) || !isRequest(all, further)) }
+			if !slices.ContainsFunc(slices.Concat(r.Upstream, edges), isSame) {
 				edges = append(edges, further)
 			}
 		}

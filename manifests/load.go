@@ -143,6 +143,9 @@ type Result struct {
 	// Facts are the declared facts that the manifest needs and has no value for. The resources that use them have
 	// a model.Waiting as their Spec. The loader reads no fact: its caller does, and loads again with Source.Readings.
 	Facts []model.Fact
+	// RequestedFacts are like Facts, but only a run that requests one of their users may read them. These users are the commands
+	// with `on_request` that use a fact which requires another such command.
+	RequestedFacts []model.Fact
 
 	Places []entry.Place // where its resources act, also those that are off; see Source.ListsPlaces
 
@@ -165,6 +168,7 @@ func Read(src Source, types []model.Type) Result {
 		r.OffFiles, r.AskedNames = l.env.ListOffFiles(len(l.facts) == 0), l.env.ListAskedNames()
 	}
 	if r.Problems, r.Warnings = l.finish(); len(r.Problems) == 0 {
+		l.facts, r.RequestedFacts = l.splitRequestedFacts()
 		r.Manifest, r.Facts = l.manifest, append(l.facts, l.assumed...)
 		r.Places = l.entries.Places
 		r.Incomplete = r.Incomplete || len(l.facts) > 0
@@ -243,6 +247,8 @@ type loaded struct {
 	sink     *entry.Sink
 	facts    []model.Fact // as in Result
 	assumed  []model.Fact // the facts in Source.AssumedFacts
+
+	isOnRequest map[string]bool // the ids of Result.RequestedFacts
 
 	displaced model.Problems        // as in Result
 	shared    map[string]SharedFact // the same

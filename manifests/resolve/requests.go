@@ -13,7 +13,7 @@ type requests map[[2]int]bool
 
 // checkRequests refuses an ordinary resource that depends on a command with `on_request` by its exact name, unless the
 // command's `before` makes that dependency. It returns the accepted dependencies, or nil if there is no such command. Call it
-// before patterns are expanded.
+// before patterns are expanded. A fact may have such a dependency; package manifests checks the users of the fact.
 func checkRequests(in entry.Entries, names *names, sink *entry.Sink) (named requests) {
 	for n := 0; named == nil && n < len(in.Resources); n++ {
 		if in.Resources[n].OnRequest {
@@ -40,17 +40,30 @@ func (named requests) check(names *names, link entry.Link, by model.EdgeKind, si
 	}
 	switch {
 	case !exists || !in.Resources[first].OnRequest:
-	case in.Resources[dependent].OnRequest, by == model.ByBefore && in.Resources[dependent].Type != model.FactType:
+	case mayDependOnRequest(&in.Resources[dependent], by):
 		named[[2]int{dependent, first}] = true
 	default:
 		message := in.IDs[first] + " has on_request, so " + in.IDs[dependent] + " cannot depend on it"
 		subject := entry.Subject{ID: in.IDs[link.From], Property: by.String()}
 		suggestion := "drop the reference or on_request, or give on_request to both commands"
-		if by == model.ByRequire && in.Resources[dependent].Type != model.FactType {
+		switch {
+		case in.Resources[dependent].Type == model.FactType && in.Resources[dependent].Keep:
+			suggestion = "drop the reference or on_request, because any run may write the file of a fact with generate"
+		case in.Resources[dependent].Type == model.FactType:
+			suggestion = "replace notify by before"
+		case by == model.ByRequire:
 			suggestion += "; to set only the order, give " + in.IDs[first] + " before: " + in.IDs[dependent]
 		}
 		sink.Refuse(subject.Problem(link.Pos, message, suggestion))
 	}
+}
+
+// mayDependOnRequest reports whether r may have a dependency of this kind on a command with `on_request`.
+func mayDependOnRequest(r *model.Resource, by model.EdgeKind) bool {
+	if r.Type == model.FactType {
+		return !r.Keep && (by == model.ByRequire || by == model.ByBefore)
+	}
+	return r.OnRequest || by == model.ByBefore
 }
 
 // limitRequests refuses a command with `on_request` that subscribes. It marks the dependencies on such a command as implicit
@@ -80,6 +93,9 @@ func detachOrders(in entry.Entries, named requests, order []int) []int {
 	}
 	for n := range in.Resources {
 		r := &in.Resources[n]
+		if r.Type == model.FactType { // the fact passes the dependency on to its users
+			continue
+		}
 		isOrder := func(e model.Edge) bool { return !r.OnRequest && !e.Refresh && named[[2]int{n, e.On}] }
 		for _, e := range r.Upstream {
 			if isOrder(e) {

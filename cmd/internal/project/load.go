@@ -173,6 +173,7 @@ func (l *Loaded) decode(ctx context.Context) {
 	if m != nil {
 		warnings = dropRefreshed(warnings, m, o.Refresh)
 		warnings = append(warnings, l.makeRedactor(m, src.Environ)...)
+		l.FactsAtLoad.SetUnrequested(read.RequestedFacts)
 		for _, err := range l.FactsAtLoad.SetUnread(m, read.Facts) {
 			warnings = append(warnings, l.newWarning(l.Redactor.Redact(err.Error()), ""))
 		}

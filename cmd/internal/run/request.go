@@ -113,6 +113,7 @@ func (j *Request) Prepare(ctx context.Context, all []*scope.Project) {
 	j.Selection.Only = SelectResources(all, j.Selection).Only // a saved plan names resources with their types
 	for _, l := range all {
 		if l.Refused == nil {
+			l.Facts.Request(l.Manifest)
 			j.together = append(j.together, l.AbsolutePath())
 		}
 	}

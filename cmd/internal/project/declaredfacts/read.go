@@ -31,6 +31,8 @@ type Facts struct {
 
 	SkipCommands bool // do not read facts that run a command
 
+	unrequested []model.Fact // see SetUnrequested
+
 	read []model.Fact    // the facts in Readings that this run read itself
 	due  map[string]bool // ids of resources that need a change, according to the plan before the run
 	runs map[string]bool // like due, plus commands that run but never report a change

@@ -46,7 +46,9 @@ func (f *Facts) Reselect(last, before, whole *model.Manifest, s model.Selection,
 		}
 		s.Only = slices.Concat(s.Only, only)
 	}
-	return s.Select(whole)
+	selected := s.Select(whole)
+	f.Request(selected)
+	return selected
 }
 
 // CheckSavable returns an error if the plan cannot be saved because an unread fact decides which resources exist.

@@ -16,6 +16,12 @@ func listAwaited(r *model.Resource) []string {
 	return nil
 }
 
+// awaitsOnlyUnrequested reports whether r is a command that is not requested, and this run reads none of its facts.
+func (s *Schedule) awaitsOnlyUnrequested(r *model.Resource) bool {
+	isAwaited := func(fact model.Fact) bool { return slices.Contains(listAwaited(r), fact.ID) }
+	return r.OnRequest && r.Off != "" && !slices.ContainsFunc(s.Input.Unread, isAwaited)
+}
+
 // findFirstWaiting returns the position in the run order of the first resource that depends on an unread fact. It returns
 // -1 if there is none, and for a plan.
 func (s *Schedule) findFirstWaiting() int {

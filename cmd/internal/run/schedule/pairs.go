@@ -51,7 +51,8 @@ func listPairFacts(m *model.Manifest, r *model.Resource, position map[string]int
 
 // listBlockingFacts returns the ids of the facts that have to be read before selected resource n can run.
 func (s *Schedule) listBlockingFacts(n int) []string {
-	if own := listAwaited(&s.Input.Selected.Resources[n]); own != nil {
+	r := &s.Input.Selected.Resources[n]
+	if own := listAwaited(r); own != nil && !s.awaitsOnlyUnrequested(r) {
 		return own
 	}
 	return s.pairFacts[n]
