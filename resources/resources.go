@@ -91,6 +91,9 @@ type World struct {
 	Site     exec.Site      // the manifest's directory in a run over ssh; else nil
 	Login    string         // the account of a plan over ssh that names no next login; else ""
 
+	// Terminal runs the commands that have `interactive: true`. With nil, they run like other commands.
+	Terminal exec.Terminal
+
 	// AskController and LacksController are as in provision.Options.
 	AskController   func(ctx context.Context, id string, request []byte) ([]byte, error)
 	LacksController bool
@@ -154,6 +157,7 @@ func NewTable(w World) Table {
 		Commands: newCommands(w),
 		Inputs:   commandInputs(w),
 		Site:     w.Site,
+		Terminal: w.Terminal,
 	}
 	purged := &sync.Map{} // directories that are an archive's alone
 	copies := &sync.Map{} // paths that a file resource copies from a source

@@ -33,7 +33,7 @@ func (a *app) newJob(m mode.Mode, report reportFlags, f runFlags, s selectFlags,
 		CleanEnv: f.CleanEnv, NoState: f.NoState, DetailedExitcode: f.DetailedExitcode, Prune: f.Prune, PruneNow: f.PruneNow,
 		Undo: f.Undo, Again: f.Again, Older: f.Older, Follow: f.Follow, Adopt: f.Adopt, Masks: a.caller.newMasks(report.CI),
 		ReplacesFact: len(values.Fact)+len(values.FactsFile) > 0, InPipeline: os.Getenv("CI") != "" || publish.DetectCI(report.CI) != "none",
-		Verbose: a.Verbose,
+		Verbose: a.Verbose, Terminal: a.newTerminal(report),
 	}}
 }
 

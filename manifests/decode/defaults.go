@@ -79,6 +79,9 @@ func (d *decoder) readDefaults(f file, v *schema.Vocabulary, n *yaml.Node) *defa
 			d.refuseProperty(frame, v, key)
 		case p.Name == "name" || p.Name == "alias" || p.Name == "for_each":
 			d.refuse(frame.In(p.Name).Subject, f.Pos(key), nil, "defaults cannot give every resource the same "+p.Name, "")
+		case v.Name == "exec" && p.Name == "interactive":
+			d.refuse(frame.In(p.Name).Subject, f.Pos(key), nil, "defaults cannot make commands interactive, because a terminal shows their secrets",
+				"write interactive: true on each command that needs the terminal")
 		case p == schema.OwnProperty:
 			d.refuse(frame.In(p.Name).Subject, f.Pos(key), nil, "defaults cannot own objects", "write own: true on each resource whose object pruning may remove")
 		case f.off != "" || p.Kind == model.Template || p.Purpose == model.ForValues || p.Purpose == model.ForVariable || eval.VariesByResource(under),

@@ -1,11 +1,19 @@
 package decode
 
-import "github.com/settle-cm/settle/model"
+import (
+	"maps"
+
+	"github.com/settle-cm/settle/model"
+)
 
 // digestProperties returns the digest of the evaluated properties of a resource or an instance.
 func (d *decoder) digestProperties(ref model.Ref, off string, values map[string]model.Value) model.Digest {
 	if d.digests.Normalize == nil {
 		d.digests.Normalize = d.env.ReplaceProjectDirs
+	}
+	if _, ok := values["interactive"]; ok && ref.Type == "exec" { // the key does not change what a command does, so it ends no hold
+		values = maps.Clone(values)
+		delete(values, "interactive")
 	}
 	d.digests.Add(ref.Type, ref.Name)
 	if off != "" {

@@ -56,6 +56,7 @@ func (w *world) decode(b *model.Body) model.Spec {
 	b.RefuseGroupIn("user")
 	b.NeedsAccount("user", "group")
 	c.decodeSurroundings(b)
+	c.decodeInteractive(b)
 	c.decodeCodes(b)
 	c.decodeGuards(b)
 	c.inputs = inputs{Inputs: w.Inputs, ref: b.Ref, cwd: c.cwd}

@@ -36,7 +36,8 @@ type Options struct {
 	Join     func(argv []string) string
 	Commands *Commands
 	Inputs   Inputs
-	Site     Site // may be nil
+	Site     Site     // may be nil
+	Terminal Terminal // nil if settle has no terminal
 }
 
 // world is shared by all execs of a run.
@@ -68,6 +69,7 @@ type command struct {
 	undo       *undoing // nil without the property
 
 	surroundings model.Surroundings
+	undoneID     string // of a stored undo: the id of its resource
 
 	registers, acceptsAny bool // of a fact: its value is the whole result, and every exit code gives one
 

@@ -66,6 +66,7 @@ If a guard cannot start, is killed or times out, the resource fails.`,
 		Example: "true"},
 	closesProperty,
 	onRequestProperty,
+	interactiveProperty,
 	{Name: "reboots", Kind: model.Bool, Default: "false", Meaning: "the command reboots the machine; a reboot that began counts as done once the machine has booted again",
 		More: `A reboot ends settle before the command ends. Without this property its refresh stays owed, and the next run reboots again. With it, settle records the boot in which the command began. In a later boot the command counts as a success: its owed refresh and its creates are settled, and its subscribers are refreshed. In the same boot it runs again.
 

@@ -210,6 +210,7 @@ func (c *command) Run(ctx context.Context, stage model.Stage) (model.Effect, err
 		if len(absent) > 0 && len(listMissing(creates)) == 0 {
 			effect.Appeared = absent[0]
 		}
+		effect.Notes = append(effect.Notes, c.adviseInteractive(exit.Output)...)
 		return effect, err
 	}
 	effect.Unchanged = slices.Contains(c.unchanged, exit.Code)

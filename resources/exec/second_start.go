@@ -30,10 +30,12 @@ type secondStart struct {
 }
 
 // mayStartTwice reports whether repeating the command is harmless. A deployment with an `undo` command may keep only one
-// previous release, which a second start would overwrite. Another user's files are not moved with root's rights.
+// previous release, which a second start would overwrite. An interactive command would repeat its prompts. Another user's
+// files are not moved with root's rights.
 func (c *command) mayStartTwice(who account) bool {
 	hasUndoCommand := c.undo != nil && c.undo.word == ""
-	return !hasUndoCommand && !c.reboots && who.credential == nil
+	isRepeatable := !hasUndoCommand && !c.reboots && !c.surroundings.IsInteractive
+	return isRepeatable && who.credential == nil
 }
 
 // locateAside returns the place for the moved outputs of a command that runs in dir. It is in the checkout, so that a

@@ -53,6 +53,9 @@ func (c *command) hasRun(ask model.Ask) bool {
 
 // startOwn runs the resource's main command, as opposed to a guard. Over ssh it also announces a reboot.
 func (c *command) startOwn(ctx context.Context, cmd model.Command) (model.Exit, error) {
+	if c.usesTerminal() {
+		return c.startOnTerminal(ctx, cmd)
+	}
 	if c.w.Site == nil || !c.reboots {
 		return c.start(ctx, cmd)
 	}

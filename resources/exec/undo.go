@@ -97,13 +97,14 @@ type stored struct {
 	Returns, Unchanged []int
 	Timeout            time.Duration
 	IsShell            bool
+	IsInteractive      bool `json:",omitempty"`
 }
 
 // subject returns the undo target that stores the `undo` command or, with `undo: again`, the resource's own command.
 func (c *command) subject() model.Subject {
 	s := stored{
 		Base: c.base, Cwd: c.cwd, Path: c.path, User: c.user, Group: c.group, Log: c.log,
-		Umask: c.umask, Returns: []int{0}, Timeout: c.timeout, IsShell: c.shell,
+		Umask: c.umask, Returns: []int{0}, Timeout: c.timeout, IsShell: c.shell, IsInteractive: c.surroundings.IsInteractive,
 	}
 	s.Base.Dir = c.settled(s.Base.Dir)
 	if s.Cwd != "" {
@@ -155,6 +156,7 @@ func (w *world) restore(r model.Return) model.Spec {
 		w: w, text: commandText{s.Text, s.Shell, s.Line, s.Placeholders}, shell: s.IsShell, base: s.Base, cwd: s.Cwd, path: s.Path,
 		returns: s.Returns, unchanged: s.Unchanged, log: s.Log, user: s.User, group: s.Group, umask: s.Umask,
 		stdin: s.Stdin, timeout: s.Timeout, sensitive: r.HasSecret,
+		surroundings: model.Surroundings{IsInteractive: s.IsInteractive}, undoneID: r.Name,
 	}
 	if c.sensitive {
 		c.text, c.log = commandText{filled: "***"}, "false"

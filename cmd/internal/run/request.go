@@ -20,6 +20,7 @@ import (
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/journal"
 	"github.com/settle-cm/settle/resources"
+	"github.com/settle-cm/settle/resources/exec"
 )
 
 // Request is an apply or a plan of one or several manifests. A field without a comment is the flag of its name.
@@ -62,6 +63,8 @@ type Request struct {
 
 	Masks *redact.Set // collects the values that commands mask; with nil, no command can mask a value
 
+	Terminal exec.Terminal // runs interactive commands; nil if settle has no terminal
+
 	Earlier *runinfo.Earlier // nil unless the apply goes on after a reboot
 	Rollout time.Time        // when the operator began the apply over ssh; its hosts share it
 
@@ -88,7 +91,9 @@ func (j *Request) World() resources.World {
 	if j.Mode == mode.Plan {
 		o.Login = j.LastingLogin
 	}
-	return scope.NewWorld(o)
+	w := scope.NewWorld(o)
+	w.Terminal = j.Terminal
+	return w
 }
 
 // LoadOptions returns how to load the manifests of the request.

@@ -201,6 +201,7 @@ func (r *run) newEngineOptions(s *schedule.Schedule) engine.Options {
 		Act: r.chooseAct(s), Jobs: parallelism(r.Request, s.Manifest), FailFast: s.Input.FailFast && r.Mode == mode.Apply,
 		SkipGuards: r.SkipGuards, Probe: r.AskHelpers, Journal: r.state, RemembersState: r.state.locked != nil,
 		Grace: r.Grace, Boot: proc.BootID(), FindStray: proc.FindStray, Watch: r.state.recordProgress(shown, watch), Now: time.Now,
+		HasTerminal: r.Terminal != nil && r.Mode == mode.Apply,
 	}
 }
 

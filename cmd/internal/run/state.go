@@ -109,7 +109,8 @@ func lockState(ctx context.Context, j *Request, l *scope.Project, store journal.
 	switch {
 	case errors.As(err, new(*journal.Held)): // err names the other process, but not the manifest
 		reportOwed(store, l)
-		return nil, exit.Refuse(exit.Later, "%s: %w%s", l.Report.Manifest, err, state.SuggestLockTimeout(j.LockTimeout)).See("state-reference#one-apply-at-a-time")
+		advice := state.SuggestLockTimeout(j.LockTimeout) + adviseUnchanged(l.Whole, err)
+		return nil, exit.Refuse(exit.Later, "%s: %w%s", l.Report.Manifest, err, advice).See("state-reference#one-apply-at-a-time")
 	case ctx.Err() != nil && err != nil: // a signal or --run-timeout ended the wait
 		return nil, &exit.Refusal{Code: exit.Later, Err: err}
 	case err != nil:

@@ -24,6 +24,7 @@ type Handler struct {
 	// StopWaiting ends the waiting for readers of the output.
 	StopWaiting func()
 	announce    atomic.Pointer[func(by os.Signal) func()]
+	current     atomic.Pointer[watch] // the latest call of Watch that is still active
 }
 
 // Announce sets the function that notes which resources run before an interrupt reaches them.
@@ -40,13 +41,15 @@ func (h *Handler) Watch(parent context.Context, grace time.Duration) (context.Co
 	ctx, cancel := context.WithCancelCause(parent)
 	caught, release := claimSignals()
 	done := make(chan struct{})
+	w := &watch{ctx: ctx, cancel: cancel, grace: grace}
+	outer := h.current.Swap(w)
 	go func() {
-		for first := true; ; first = false {
+		for {
 			select {
 			case <-done:
 				return
 			case s := <-caught:
-				if first {
+				if w.hasSignal.CompareAndSwap(false, true) {
 					announce := h.prepare(s)
 					cancel(&proc.Signalled{Signal: s.(syscall.Signal)})
 					go announce() // a reader that does not read must not delay the second signal
@@ -60,6 +63,7 @@ func (h *Handler) Watch(parent context.Context, grace time.Duration) (context.Co
 	}()
 	return ctx, func() {
 		release()
+		h.current.Store(outer)
 		close(done)
 		cancel(nil)
 	}
@@ -76,6 +80,7 @@ func (h *Handler) prepare(by os.Signal) (announce func()) {
 var claims struct {
 	sync.Mutex
 	channels []chan os.Signal
+	keys     *Keys // not nil while a command has the terminal
 }
 
 // claimSignals returns a channel that gets every signal from now on, until release is
@@ -96,6 +101,9 @@ func claimSignals() (caught chan os.Signal, release func()) {
 func PassOn(by os.Signal) bool {
 	claims.Lock()
 	defer claims.Unlock()
+	if claims.keys.catch(by) {
+		return true
+	}
 	for _, caught := range claims.channels {
 		select {
 		case caught <- by:

@@ -44,6 +44,9 @@ func describeSurroundings(o *model.ResourceReport) string {
 			phrases = append(phrases, field.name+": "+field.value)
 		}
 	}
+	if s.IsInteractive {
+		phrases = append(phrases, "interactive: true")
+	}
 	return escape.Text(strings.Join(phrases, phraseEnd))
 }
 

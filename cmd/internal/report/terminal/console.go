@@ -80,6 +80,7 @@ type Console struct {
 
 	isFile    bool // it is redirected to a regular file
 	notesMask sync.Once
+	drawing   sync.Mutex // held while progress is written, and while a command has the terminal
 }
 
 // NewConsole returns a console that writes to w. The logger gets a fixed palette

@@ -103,15 +103,24 @@ func (p *Progress) show() {
 		case <-p.stop:
 			return
 		case now := <-ticker.C:
-			if s := p.console.StatusArea; s != nil {
-				width, rows := s.size()
-				s.Show(p.statusLines(now, width, rows)...)
-				continue
-			}
-			for _, line := range p.silentLines(now) {
-				p.console.Info(line)
-			}
+			p.draw(now)
 		}
+	}
+}
+
+// draw shows the progress once, unless a command has the terminal.
+func (p *Progress) draw(now time.Time) {
+	if !p.console.drawing.TryLock() {
+		return
+	}
+	defer p.console.drawing.Unlock()
+	if s := p.console.StatusArea; s != nil {
+		width, rows := s.size()
+		s.Show(p.statusLines(now, width, rows)...)
+		return
+	}
+	for _, line := range p.silentLines(now) {
+		p.console.Info(line)
 	}
 }
 

@@ -104,6 +104,7 @@ func (a *attempt) walk(ctx context.Context) (err error) {
 		opts.Act = engine.Apply
 		opts.Journal = a.opts.Journal
 		opts.RemembersState = true
+		opts.HasTerminal = true // an interactive undo must not start while a service is watched; without a terminal, waiting is harmless
 	}
 	a.results, err = engine.Run(ctx, &model.Plan{Manifest: a.manifest, Memory: a.opts.Memory, Run: a.opts.RunID}, opts)
 	a.isRestored = map[int]bool{}

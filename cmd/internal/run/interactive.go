@@ -1,0 +1,29 @@
+package run
+
+import (
+	"errors"
+	"slices"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/providers/journal"
+)
+
+// adviseUnchanged returns the end of the refusal for a taken lock, if an interactive command of the manifest holds the lock
+// and lacks `unchanged: true`. Otherwise it returns "". m may be nil.
+func adviseUnchanged(m *model.Manifest, err error) string {
+	held, ok := errors.AsType[*journal.Held](err)
+	if !ok || m == nil {
+		return ""
+	}
+	for n := range m.Resources {
+		r := &m.Resources[n]
+		if !slices.Contains(held.Running, r.ID()) {
+			continue
+		}
+		if about := r.Spec.About(); about.Surroundings.IsInteractive && !about.Check && r.Pair == nil {
+			return "\n" + r.ID() + " is interactive: a server or shell that changes nothing may have unchanged: true, " +
+				"so that settle task runs it without the lock; a migration or deployment must not"
+		}
+	}
+	return ""
+}

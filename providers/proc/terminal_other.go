@@ -1,0 +1,16 @@
+//go:build !linux && !darwin
+
+package proc
+
+import (
+	"context"
+	"syscall"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// Run returns an error, because this system runs no commands.
+func (Terminal) Run(ctx context.Context, c model.Command) (model.Exit, error) { return Run(ctx, c) }
+
+// WatchKeys returns a function that reports no key.
+func WatchKeys() (stop func() syscall.Signal) { return func() syscall.Signal { return 0 } }

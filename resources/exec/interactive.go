@@ -1,0 +1,90 @@
+package exec
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+)
+
+var interactiveProperty = model.Property{
+	Name: "interactive", Kind: model.Bool, Default: "false",
+	Meaning: "with a terminal, run alone and use it directly, so nothing is stored or redacted; without one, run with live output",
+	More: `For a command that prompts, such as sudo, or a shell. Its undo gets the terminal too, but guards never do. ` +
+		`Output that is redirected to a file or a pipe is redacted.
+
+It excludes stdin, sensitive, logoutput, user and group, and cannot be a default. Adding or removing it reruns no command.`,
+	Example: "true",
+}
+
+// Terminal runs the command of resource id on settle's terminal, and is otherwise like Run. returns has the exit codes that
+// mean success.
+type Terminal func(ctx context.Context, id string, cmd model.Command, returns []int) (model.Exit, error)
+
+// decodeInteractive reads `interactive`, and refuses the properties that it would ignore. It needs the decoded surroundings.
+func (c *command) decodeInteractive(b *model.Body) {
+	if !b.Bool("interactive") {
+		return
+	}
+	c.surroundings.IsInteractive = true
+	if c.log != "false" { // a default that hides output still does so without a terminal
+		c.log = "true"
+	}
+	for _, p := range []struct {
+		name, reason string
+		isSet        bool
+	}{
+		{"stdin", "reads the terminal", b.Has("stdin")},
+		{"sensitive", "shows its output", c.sensitive},
+		{"logoutput", "shows its output", b.Has("logoutput") && !b.Values["logoutput"].Default},
+		{"user", "runs as the owner of the terminal", c.user != ""},
+		{"group", "runs as the owner of the terminal", c.group != ""},
+	} {
+		message := "an interactive command " + p.reason + ", so it cannot have " + p.name
+		switch {
+		case !p.isSet:
+		case b.Values[p.name].Default:
+			b.Refuse("interactive", message+", which it gets from defaults", "move "+p.name+" from defaults to the commands that need it")
+		default:
+			b.Refuse("interactive", message, "drop one of them")
+		}
+	}
+}
+
+// usesTerminal reports whether the command gets settle's terminal in this run.
+func (c *command) usesTerminal() bool { return c.surroundings.IsInteractive && c.w.Terminal != nil }
+
+// startOnTerminal runs the resource's main command, or its undo, on the terminal.
+func (c *command) startOnTerminal(ctx context.Context, cmd model.Command) (model.Exit, error) {
+	id := c.undoneID
+	if id == "" {
+		id = c.inputs.ref.String()
+	}
+	return c.w.Terminal(ctx, id, cmd, c.returns)
+}
+
+// terminalComplaints are parts of the messages of sudo, ssh, git and others that find no terminal, in lower case.
+var terminalComplaints = []string{
+	"terminal is required", "/dev/tty", "not a terminal", "not a tty", "must be run from a terminal", "no tty present",
+	"inappropriate ioctl", "permission denied, please try again", "host key verification failed", "could not read username",
+}
+
+// complaintBytes is how much of the end of an output is searched for terminalComplaints.
+const complaintBytes = 1000
+
+// adviseInteractive returns a note if the output of a failed command shows that it needs the terminal that settle has. An
+// undo gets none, because an edit does not change the stored command.
+func (c *command) adviseInteractive(output string) []string {
+	if c.w.Terminal == nil || c.surroundings.IsInteractive || c.undoneID != "" {
+		return nil
+	}
+	if c.sensitive || c.stdin != nil || c.user+c.group != "" { // the key would be refused
+		return nil
+	}
+	tail := strings.ToLower(output[max(0, len(output)-complaintBytes):])
+	if !slices.ContainsFunc(terminalComplaints, func(text string) bool { return strings.Contains(tail, text) }) {
+		return nil
+	}
+	return []string{"it seems to need a terminal: write interactive: true"}
+}
