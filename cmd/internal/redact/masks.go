@@ -30,8 +30,8 @@ func (s *Set) CollectMasks(declared model.Redactor) model.Redactor {
 			redactDeclared = declared()
 		}
 		return func(chunk []byte, end bool) []byte {
-			text := lines.take(chunk, end)
-			for _, value := range findMasks(text) {
+			complete, text := lines.take(chunk, end)
+			for _, value := range findMasks(complete) {
 				// Declared secrets are replaced first. So if the value is user:SECRET@host, the set also needs user:***@host.
 				if rest := declared.Redact(value); rest != value {
 					s.insert([]string{rest})
@@ -76,11 +76,15 @@ func isMask(before []byte, value string) bool {
 }
 
 // lineBuffer buffers the incomplete last line of a stream.
-type lineBuffer struct{ rest, joined []byte }
+type lineBuffer struct {
+	rest, joined []byte
+	released     int // how many bytes of rest take has already returned as text
+}
 
-// take returns the lines that a chunk completes. It also returns an unfinished line at the
-// end of the stream, or if that line is longer than maxLine. The result is valid until the next call.
-func (b *lineBuffer) take(chunk []byte, end bool) []byte {
+// take returns the lines that a chunk completes. An unfinished line counts as complete at the end of the stream, or if it is
+// longer than maxLine. text is the next part of the stream to show. It includes an unfinished line, such as a progress bar,
+// but stops before the value of an unfinished mask. The results are valid until the next call.
+func (b *lineBuffer) take(chunk []byte, end bool) (lines, text []byte) {
 	if len(b.rest) > 0 {
 		b.joined = append(append(b.joined[:0], b.rest...), chunk...)
 		chunk = b.joined
@@ -93,5 +97,10 @@ func (b *lineBuffer) take(chunk []byte, end bool) []byte {
 		complete = len(chunk)
 	}
 	b.rest = append(b.rest[:0], chunk[complete:]...)
-	return chunk[:complete]
+	shown := len(chunk)
+	if at := bytes.Index(b.rest, []byte(maskCommand)); at >= 0 {
+		shown = complete + at + len(maskCommand)
+	}
+	text, b.released = chunk[b.released:shown], shown-complete
+	return chunk[:complete], text
 }
