@@ -28,6 +28,9 @@ type Command struct {
 	// escaped. It is called for each read, so a chunk may be empty, and the last call has
 	// end set. The chunk is valid during the call only. It may be nil.
 	RawOutput func(chunk []byte, end bool)
+	// Stdout receives standard output in place of RawOutput. Output and Exit.Output still have
+	// both streams. It may be nil, and cannot stand beside Reply or StdoutFile.
+	Stdout *StdoutStream
 	// Reply is the limit in bytes of a standard output that is returned unchanged
 	// in Exit.Reply. Output and Exit.Output then hold standard error alone. A
 	// larger reply ends the process. 0: Output holds both streams.
@@ -45,10 +48,22 @@ type Command struct {
 	RecordAtOnce bool // call Started also for a process that ends within milliseconds
 }
 
+// StdoutStream receives the standard output of a command while the command runs.
+type StdoutStream struct {
+	// Write is called like Command.RawOutput, and never at the same time. If it returns false,
+	// the runner closes the pipe, so the command gets SIGPIPE at its next write.
+	Write func(chunk []byte, end bool) (wantsMore bool)
+	// HasStderr sends standard error into the same pipe, like 2>&1, which keeps the order of the two streams.
+	HasStderr bool
+}
+
 // CommandStart describes the command of an exec that is about to start.
 type CommandStart struct {
 	Output  OutputMode
 	Environ []string // the property environment, as KEY=VALUE
+
+	// ConnectStdout sets Command.Stdout for this attempt. It is valid until Stage.CommandStarts returns, and may be nil.
+	ConnectStdout func(StdoutStream)
 }
 
 // OutputMode says when people may see the output of a command. The values are those of logoutput.

@@ -11,9 +11,9 @@ import (
 // and passes lines to the listener.
 type sink struct {
 	redact func(chunk []byte, end bool) []byte // nil: nothing to hide
-	kept   capture
-	lines  *splitter                    // nil without Command.Output
-	raw    func(chunk []byte, end bool) // Command.RawOutput
+	kept   *capture                            // shared by the two sinks of a command with a pipe for standard output
+	lines  *splitter                           // nil without Command.Output
+	raw    func(chunk []byte, end bool)        // Command.RawOutput
 }
 
 // hasListener reports whether the output goes to a function of the caller, which may block.

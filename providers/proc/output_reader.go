@@ -25,7 +25,9 @@ type output struct {
 	wake *waker
 	buf  *[chunk]byte // to read into; nil with a listener that has yet to give one back
 
-	full    chan []byte       // to the listener; nil without one, and before the first output
+	stdout stdoutPipe
+
+	full    chan round        // to the listener; nil without one, and before the first output
 	free    chan *[chunk]byte // back from it
 	done    chan struct{}
 	starved atomic.Bool // the reader waits for a free buffer
@@ -34,28 +36,37 @@ type output struct {
 func (o *output) open(c *model.Command, wake *waker) {
 	o.wake = wake
 	o.buf = chunks.Get().(*[chunk]byte)
+	o.sink = newSink(c, &capture{}, c.RawOutput)
+	if c.Stdout != nil {
+		o.connectStdout(c)
+	}
+}
+
+// newSink returns the sink for one pipe of c.
+func newSink(c *model.Command, kept *capture, raw func(chunk []byte, end bool)) sink {
+	s := sink{kept: kept, raw: raw}
 	if c.Redact != nil {
-		o.sink.redact = c.Redact()
+		s.redact = c.Redact()
 	}
 	if c.Output != nil {
-		o.sink.lines = &splitter{emit: c.Output}
+		s.lines = &splitter{emit: c.Output}
 	}
-	o.sink.raw = c.RawOutput
+	return s
 }
 
 // startListener starts the listener's goroutine. Most commands write nothing, and
 // starting it for each of them would cost more than everything but the fork.
 func (o *output) startListener() {
-	o.full, o.free, o.done = make(chan []byte, 2), make(chan *[chunk]byte, 2), make(chan struct{})
+	o.full, o.free, o.done = make(chan round, 2), make(chan *[chunk]byte, 2), make(chan struct{})
 	o.free <- chunks.Get().(*[chunk]byte)
 	go o.runListener()
 }
 
 // runListener passes chunks to the sink until the output ends.
 func (o *output) runListener() {
-	for p := range o.full {
-		o.sink.write(p, false)
-		o.free <- (*[chunk]byte)(p[:chunk])
+	for r := range o.full {
+		o.deliver(r, false)
+		o.free <- (*[chunk]byte)(r.output[:chunk])
 		if o.starved.Swap(false) {
 			o.wake.wake()
 		}
@@ -66,7 +77,7 @@ func (o *output) runListener() {
 // readableFD returns the descriptor to poll. It returns -1 at the end of the
 // output, or while the listener still has every buffer.
 func (o *output) readableFD() int {
-	if o.buf == nil && o.fd >= 0 {
+	if o.buf == nil && o.isOpen() {
 		o.starved.Store(true)
 		select {
 		case o.buf = <-o.free:
@@ -78,8 +89,20 @@ func (o *output) readableFD() int {
 	return o.fd
 }
 
+// awaitBuffer waits until the listener has returned a buffer. Without a buffer, the end of the pipe is not read, and a slow
+// listener would look like a background process that holds the output.
+func (o *output) awaitBuffer() {
+	if o.buf == nil {
+		o.buf = <-o.free
+	}
+}
+
 // readOnce reads once, after poll has reported that there is something to read.
 func (o *output) readOnce() {
+	if o.stdout.streams != nil {
+		o.readRound()
+		return
+	}
 	n, err := syscall.Read(o.fd, o.buf[:])
 	switch {
 	case err == syscall.EINTR || err == syscall.EAGAIN:
@@ -91,12 +114,17 @@ func (o *output) readOnce() {
 		o.sink.write(o.buf[:n], false)
 	default:
 		o.read += int64(n)
-		if o.full == nil {
-			o.startListener()
-		}
-		o.full <- o.buf[:n]
-		o.buf = nil
+		o.send(round{output: o.buf[:n]})
 	}
+}
+
+// send passes r to the listener, and with it o.buf.
+func (o *output) send(r round) {
+	if o.full == nil {
+		o.startListener()
+	}
+	o.full <- r
+	o.buf = nil
 }
 
 // close reports an unfinished last line, or ends the output.
@@ -111,6 +139,6 @@ func (o *output) close() (string, bool) {
 	if o.buf != nil {
 		chunks.Put(o.buf)
 	}
-	o.sink.write(nil, true)
+	o.deliver(round{}, true)
 	return o.sink.kept.text()
 }

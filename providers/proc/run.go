@@ -254,15 +254,18 @@ func (p *process) hasEnded() (quiet, known bool) {
 // time. It always reads the bytes that were in the pipe when the command ended.
 func (p *process) drainOutput(until time.Time) {
 	owed := p.out.read + int64(countPending(p.out.fd))
+	owedStdout := p.out.stdout.read + int64(countPending(p.out.stdout.fd))
 	replied := len(p.reply.data) + countPending(p.reply.fd)
-	for p.out.fd >= 0 || p.reply.fd >= 0 {
+	for p.out.isOpen() || p.reply.fd >= 0 {
 		stopped := p.wake.killed.Load() || p.limit.IsZero() && p.cause() != nil
 		switch {
-		case p.out.fd >= 0 && p.out.read < owed, p.reply.fd >= 0 && len(p.reply.data) < replied:
+		case p.out.fd >= 0 && p.out.read < owed, p.out.stdout.fd >= 0 && p.out.stdout.read < owedStdout,
+			p.reply.fd >= 0 && len(p.reply.data) < replied:
 			p.waitEvent(time.Time{})
 		case !stopped && time.Now().Before(until):
 			p.waitEvent(until)
 		default:
+			p.out.awaitBuffer()
 			p.waitEvent(time.Now()) // the end may be readable already
 			return
 		}
@@ -284,7 +287,7 @@ func (p *process) finish() (e model.Exit, err error) {
 		e.Signal = signalName(syscall.SIGKILL) // the signal that will end it
 		go func() { _, _, _ = reap(p.pid) }()  // collect the status when the kernel reports it
 	}
-	for _, fd := range []int{p.out.fd, p.reply.fd} {
+	for _, fd := range []int{p.out.fd, p.out.stdout.fd, p.reply.fd} {
 		if fd < 0 {
 			continue
 		}
@@ -309,6 +312,7 @@ func (p *process) abandonPipe(fd int) string {
 	if p.c.Redact != nil {
 		text = string(p.c.Redact()([]byte(text), true))
 	}
+	_ = syscall.SetNonblock(fd, false) // see connectStdout; the reader expects a blocking pipe
 	if err := startDetachedReader(fd); err != nil {
 		go discardOutput(fd) // second best: reads only as long as settle runs
 		return text + "; once settle has ended it gets a SIGPIPE: " + err.Error()

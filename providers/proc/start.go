@@ -50,9 +50,9 @@ func start(ctx context.Context, c *model.Command) (*process, error) {
 		}
 		program = file
 	}
-	p := &process{pidfd: -1, stdin: -1, unsent: c.Stdin, out: output{fd: -1}, reply: reply{fd: -1}}
+	p := &process{pidfd: -1, stdin: -1, unsent: c.Stdin, out: output{fd: -1, stdout: stdoutPipe{fd: -1}}, reply: reply{fd: -1}}
 	if err := p.spawn(ctx, c, program); err != nil {
-		for _, fd := range []int{p.stdin, p.out.fd, p.reply.fd} {
+		for _, fd := range []int{p.stdin, p.out.fd, p.out.stdout.fd, p.reply.fd} {
 			if fd >= 0 {
 				_ = syscall.Close(fd)
 			}
@@ -91,6 +91,13 @@ func (p *process) spawn(ctx context.Context, c *model.Command, program string) e
 		}
 		defer syscall.Close(stdout)
 		p.reply.limit = c.Reply
+	}
+	if hasStdoutPipe(c) {
+		if p.out.stdout.fd, stdout, err = newPipe(); err != nil {
+			p.out.stdout.fd = -1
+			return newStartError(program, err)
+		}
+		defer syscall.Close(stdout)
 	}
 	sys := childAttributes(&p.pidfd)
 	if u := c.User; u != nil && (int(u.UID) != os.Geteuid() || int(u.GID) != os.Getegid() || os.Geteuid() == 0) {

@@ -22,6 +22,7 @@ const (
 const (
 	onWake = iota
 	onOutput
+	onStdout
 	onReply
 	onRoom // for more of standard input
 	onExit
@@ -34,6 +35,7 @@ func (p *process) waitEvent(until time.Time) {
 	fds := [events]pollFd{
 		onWake:   {fd: int32(p.wake.r), events: pollIn},
 		onOutput: {fd: int32(p.out.readableFD()), events: pollIn},
+		onStdout: {fd: int32(p.out.readableStdoutFD()), events: pollIn},
 		onReply:  {fd: int32(p.reply.fd), events: pollIn},
 		onRoom:   {fd: int32(p.stdin), events: pollOut},
 		onExit:   {fd: -1, events: pollIn},
@@ -41,15 +43,19 @@ func (p *process) waitEvent(until time.Time) {
 	if !p.exited {
 		fds[onExit].fd = int32(p.pidfd)
 	}
+	if p.out.owesRound() {
+		until = time.Now()
+	}
 	if err := poll(fds[:], p.pollTimeout(until)); err != nil {
 		return // EINTR: the caller checks the clock and polls again
 	}
 	if fds[onWake].revents != 0 {
 		p.wake.drain()
 	}
-	if fds[onOutput].revents != 0 {
+	if fds[onOutput].revents != 0 || fds[onStdout].revents != 0 || p.out.owesRound() {
 		p.out.readOnce()
 	}
+	p.out.closeUnwanted()
 	if fds[onReply].revents != 0 {
 		p.reply.readOnce()
 	}

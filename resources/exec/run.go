@@ -237,6 +237,7 @@ func (c *command) connectOutput(cmd *model.Command, stage model.Stage) {
 	}
 	if stage.CommandStarts != nil {
 		start := model.CommandStart{Output: model.OutputMode(c.log)}
+		start.ConnectStdout = func(stream model.StdoutStream) { cmd.Stdout = &stream }
 		for _, p := range c.env {
 			start.Environ = append(start.Environ, p.key+"="+p.value)
 		}
