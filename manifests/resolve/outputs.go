@@ -32,7 +32,7 @@ func addOutputs(in entry.Entries, links *declaredLinks, sink *entry.Sink) {
 	var edges outputEdges
 	for _, r := range listReaders(in) {
 		for _, base := range links.trace(r.Input.Base) {
-			traced := &fileset.Input{Pattern: fileset.Pattern{Base: base, Rest: r.Input.Rest}, Exclude: r.Input.Exclude, Below: r.Input.Below}
+			traced := &fileset.Input{Pattern: fileset.Pattern{Base: base, Rest: r.Input.Rest}, Exclude: r.Input.Exclude, ExcludeInDir: r.Input.ExcludeInDir}
 			for _, o := range index.listRead(traced) {
 				o.markGenerated(r, traced.Pattern)
 				if o.resource != r.Resource && !o.isOff {

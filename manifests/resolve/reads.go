@@ -17,7 +17,7 @@ func addReads(in entry.Entries, links *declaredLinks, occupied map[string]int, s
 	if len(in.Reads) == 0 {
 		return
 	}
-	markDeclared(in)
+	markManagedFiles(in)
 	makers := newMakers(in, links, occupied)
 	edges := map[model.EdgeKind][][2]int{} // by the By of the edges
 	for _, r := range in.Reads {
@@ -39,12 +39,12 @@ func addReads(in entry.Entries, links *declaredLinks, occupied map[string]int, s
 	}
 }
 
-// markDeclared sets fileset.Input.Declared for each item of `inputs`.
-func markDeclared(in entry.Entries) {
+// markManagedFiles sets fileset.Input.ManagedFiles for each item of `inputs`.
+func markManagedFiles(in entry.Entries) {
 	declared, isUsed := &fileset.Set{}, false
 	for _, r := range in.Reads {
 		if r.Input != nil {
-			r.Input.Declared, isUsed = declared, true
+			r.Input.ManagedFiles, isUsed = declared, true
 		}
 	}
 	for i := 0; isUsed && i < len(in.Occupied); i++ {
@@ -115,7 +115,7 @@ func (m *makers) listBelow(r model.ReadPath) []int {
 	if r.Pattern != "" || r.Input == nil {
 		return nil
 	}
-	excluded := r.Input.Below
+	excluded := r.Input.ExcludeInDir
 	return m.listMatching(model.ReadPath{
 		Path: r.Path, Pattern: r.Path + "/", Input: &fileset.Input{Exclude: excluded},
 		Match: func(name string, below bool) bool { return !excluded.Cover(name, below) },

@@ -138,13 +138,13 @@ func (s *Set) containsDir(dir string) bool {
 // Input is one path or pattern under `inputs`.
 type Input struct {
 	Pattern
-	Exclude Exclusions // empty for a plain path
-	Below   Exclusions // for a plain path: they apply to the files in it, if it is a directory
+	Exclude      Exclusions // empty for a plain path
+	ExcludeInDir Exclusions // for a plain path: they apply to the files in it, if it is a directory
 
 	// The loader sets these once it has decoded all resources.
-	Generated  []*Set    // the outputs of the commands that may write a matching file, including the reader itself
-	WithHidden []Pattern // the directory trees that other commands generate, in which hidden files match too
-	Declared   *Set      // the files that the manifest's `file` resources write; may be nil
+	Generated    []*Set    // the outputs of the commands that may write a matching file, including the reader itself
+	WithHidden   []Pattern // the directory trees that other commands generate, in which hidden files match too
+	ManagedFiles *Set      // the files that the manifest's `file` resources write; may be nil
 }
 
 // IsSource reports whether a file that matches the pattern, or is below the plain path, is neither excluded nor generated.
@@ -153,7 +153,7 @@ func (in *Input) IsSource(name string) bool {
 	if in == nil {
 		return true
 	}
-	if name != in.Base && in.Below.Cover(name, false) {
+	if name != in.Base && in.ExcludeInDir.Cover(name, false) {
 		return false
 	}
 	return !in.Exclude.Cover(name, false) && !slices.ContainsFunc(in.Generated, func(s *Set) bool { return s.Contains(name, false) })

@@ -137,7 +137,7 @@ func (s *Set) MayOverlap(in *Input) bool {
 
 // excludes reports whether in leaves out every file that p matches. A plain path never excludes itself.
 func (in *Input) excludes(p Pattern) bool {
-	if name, isInside := in.cutBase(p.Base); isInside && name != "" && in.Below.CoverPattern(p) {
+	if name, isInside := in.cutBase(p.Base); isInside && name != "" && in.ExcludeInDir.CoverPattern(p) {
 		return true
 	}
 	return in.Exclude.CoverPattern(p)

@@ -50,7 +50,7 @@ type scan struct {
 
 	// These are as in Found.
 	attributes map[string]string
-	areEmpty   bool
+	allEmpty   bool
 	findLink   func() (link, pattern string)
 }
 
@@ -117,7 +117,7 @@ func (c *cache) scan(ctx context.Context, q Query, last func() list) (*scan, err
 		return nil, err
 	}
 	if q.Key != nil {
-		s.sum, s.areEmpty = sumList(q.Key, s.files), q.AreOutputs && areEmpty(q.Key, s.files)
+		s.sum, s.allEmpty = sumList(q.Key, s.files), q.AreOutputs && allEmpty(q.Key, s.files)
 	}
 	links := w.links
 	s.findLink = func() (link, pattern string) { return findLeftOutLink(&q, links, s.files) }

@@ -50,7 +50,7 @@ type Found struct {
 
 	// Attributes has a digest for each execute bit and each symlink, with the path as its value. Sum covers neither.
 	Attributes map[string]string
-	AreEmpty   bool // no output has any content
+	AllEmpty   bool // no output has any content
 
 	Record     string       // the text of the latest SaveRecord, which may be from an earlier run; "" if there is none
 	SaveRecord func(string) // stores a text beside the list of files
@@ -73,7 +73,7 @@ func (m *Memory) Find(ctx context.Context, q Query) (Found, error) {
 		ListPaths: s.listPaths, ListDiffering: func() map[string]string { return listDiffering(last().files, s.files) },
 		ListGone: func() []string { return listOnlyIn(last().files, s.files) },
 		ListNew:  func() []string { return listOnlyIn(s.files, last().files) },
-		FindLink: s.findLink, Attributes: s.attributes, AreEmpty: s.areEmpty,
+		FindLink: s.findLink, Attributes: s.attributes, AllEmpty: s.allEmpty,
 		Record: m.recall(q.recordKey()), SaveRecord: func(text string) { m.remember(q.recordKey(), text) },
 	}
 	if q.Key == nil {

@@ -53,8 +53,8 @@ func listOnlyIn(files, others []file) (paths []string) {
 	return paths
 }
 
-// areEmpty reports whether no file has any content.
-func areEmpty(key []byte, files []file) bool {
+// allEmpty reports whether no file has any content.
+func allEmpty(key []byte, files []file) bool {
 	empty := [sumLen]byte(hmac.New(sha256.New, key).Sum(nil))
 	return !slices.ContainsFunc(files, func(f file) bool { return f.sum != empty })
 }

@@ -151,7 +151,7 @@ func (b *build) record(effect *model.Effect, isRefreshed bool) {
 	b.after.Remember()
 	b.after.saveRecord(newRecord(&b.after))
 	effect.LastState += " " + b.after.Sum
-	effect.HasEmptyOutputs = b.after.AreEmpty
+	effect.HasEmptyOutputs = b.after.AllEmpty
 	isSame := b.after.Sum == b.before.Sum && b.after.Sum == b.lastSum
 	switch {
 	case b.moved != nil:

@@ -107,7 +107,7 @@ func (c *command) recordInputs(ctx context.Context, who account, dir string, rea
 func (i *inputs) lacksOnlyDeclared(ctx context.Context, dir string, creates []string) bool {
 	var declared *fileset.Set
 	for _, in := range i.resolved {
-		declared = cmp.Or(declared, in.Declared)
+		declared = cmp.Or(declared, in.ManagedFiles)
 	}
 	isDeclared := func(name string) bool { return declared.Contains(joinDir(dir, name), false) }
 	q := i.newQuery(dir, creates, i.Key(false))

@@ -70,7 +70,7 @@ type InputFiles struct {
 
 	// Attributes has a digest for each execute bit and each symlink, with the path as its value. Sum covers neither.
 	Attributes map[string]string
-	AreEmpty   bool // no output has any content
+	AllEmpty   bool // no output has any content
 
 	Record     string       // the text of the latest SaveRecord, which may be from an earlier run; "" if there is none
 	SaveRecord func(string) // stores a text beside the list of files
@@ -104,7 +104,7 @@ func (i *inputs) decode(b *model.Body, creates []string) {
 			if in.Pattern = fileset.Parse(i.cwd, text); in.Rest != "" {
 				in.Exclude = excluded
 			} else {
-				in.Below = excluded
+				in.ExcludeInDir = excluded
 			}
 			b.Reads = append(b.Reads, i.readPath(text, in))
 		}

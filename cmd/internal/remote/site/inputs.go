@@ -42,7 +42,7 @@ func (i *inspector) addInputDirectory(dir string, in *fileset.Input) {
 		below, _ := within(dir, name)
 		switch {
 		case err != nil, below == ".": // the host reports what is missing
-		case skipsInDirectory(entry, fate) || entry.IsDir() && in.Below.Cover(elsewhere+name, true):
+		case skipsInDirectory(entry, fate) || entry.IsDir() && in.ExcludeInDir.Cover(elsewhere+name, true):
 			if entry.IsDir() {
 				return fs.SkipDir
 			}
