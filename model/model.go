@@ -526,6 +526,7 @@ type Effect struct {
 	Traces    []Trace  // corrections of Decision.Traces, and additions
 	Quiet     bool     // the change refreshes no subscriber
 	Served    []string // ids of the resources of SharedWork.For whose objects it has changed
+	Alerts    []string // the part of Notes that --quiet prints too
 	// HasEmptyOutputs is set after a success if no file under `generates` has any content.
 	HasEmptyOutputs bool
 	// Finally is called once at the end of the walk, after a success. A result other than ""

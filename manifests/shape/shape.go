@@ -67,8 +67,8 @@ func (r Reader) Refuse(pos model.Pos, message, suggestion string) {
 	r.Sink.RefuseValue(r.Problem(pos, message, suggestion), r.Uses)
 }
 
-// isExcludeOfTask reports whether n is `exclude: PATTERN` under `inputs` or `generates`, as a Taskfile writes an exclusion.
-func (r Reader) isExcludeOfTask(n *yaml.Node) bool {
+// isTaskfileExclude reports whether n is `exclude: PATTERN` under `inputs` or `generates`, as a Taskfile writes an exclusion.
+func (r Reader) isTaskfileExclude(n *yaml.Node) bool {
 	isExclude := n.Kind == yaml.MappingNode && len(n.Content) == 2 && n.Content[0].Value == "exclude"
 	return isExclude && n.Content[1].Kind == yaml.ScalarNode && (r.Property == "inputs" || r.Property == "generates")
 }
@@ -80,7 +80,7 @@ func (r Reader) RefuseForm(n *yaml.Node, want, suggestion string) (model.Value, 
 	switch {
 	case n.Kind == yaml.ScalarNode && n.Style != 0:
 		got = "the text " + got
-	case r.isExcludeOfTask(n):
+	case r.isTaskfileExclude(n):
 		suggestion = fmt.Sprintf("write the item as %q", "!"+n.Content[1].Value)
 	case n.Kind == yaml.MappingNode && len(n.Content) == 2 && suggestion == "":
 		suggestion = `quote the whole value if it is meant as text: ": " and braces make it a map`

@@ -171,7 +171,7 @@ func act(ctx context.Context, t *Task, stage model.Stage, o model.Result) model.
 	o.Exit, o.Signal = effect.Exit, effect.Signal
 	o.Output, o.Truncated = effect.Output, effect.Truncated
 	o.Traces = append(o.Traces, effect.Traces...)
-	o.Notes = append(o.Notes, effect.Notes...)
+	o.Notes, o.Alerts = append(o.Notes, effect.Notes...), append(o.Alerts, effect.Alerts...)
 	if effect.Diff != "" {
 		o.Diff = hidePrivateKeys(effect.Diff)
 	}

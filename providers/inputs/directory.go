@@ -80,8 +80,8 @@ func (w *walker) isOwn(name string, isDir bool) bool {
 	return w.state != "" && isInState && journal.IsOwn(below)
 }
 
-// noteState records dir if it is the state directory. Either path may lead through symlinks.
-func (w *walker) noteState(dir string) {
+// recordStateDir records dir if it is the state directory. Either path may lead through symlinks.
+func (w *walker) recordStateDir(dir string) {
 	if path.Base(dir) != path.Base(w.StateDir) {
 		return
 	}
@@ -121,13 +121,13 @@ func (d directory) ReadDir(name string) ([]fs.DirEntry, error) {
 		w.dirs[key] = entries
 	}
 	if name != "." {
-		w.noteState(dir)
+		w.recordStateDir(dir)
 	}
 	if !d.withHidden && (d.glob == "**" || d.glob == "**/*") {
 		w.noteHidden(d.base, dir, entries)
 	}
 	if !w.AreOutputs {
-		d.noteLinks(dir, entries)
+		d.recordLinks(dir, entries)
 	}
 	return entries, nil
 }

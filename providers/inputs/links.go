@@ -16,9 +16,9 @@ type link struct {
 	glob string // the end of the pattern from **, which would apply behind the symlink
 }
 
-// noteLinks records the symlinks in dir that ** would have entered if they were directories. It does not follow them,
+// recordLinks records the symlinks in dir that ** would have entered if they were directories. It does not follow them,
 // because only a command that runs needs findLeftOutLink.
-func (d directory) noteLinks(dir string, entries []fs.DirEntry) {
+func (d directory) recordLinks(dir string, entries []fs.DirEntry) {
 	at := strings.Index("/"+d.glob+"/", "/**/")
 	for i := 0; at >= 0 && i < len(entries); i++ {
 		entry := entries[i]

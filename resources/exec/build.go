@@ -18,7 +18,7 @@ type build struct {
 	lastSum       string // the digest of the outputs in lastState
 	isRepair      bool   // the outputs are the only reason for the attempt
 	before, after InputFiles
-	notes         []string
+	notes, alerts []string // --quiet prints the alerts too
 
 	secondStart
 }
@@ -54,7 +54,7 @@ func (b *build) verify(ctx context.Context, effect *model.Effect, failure error)
 	} else {
 		err = b.verifyFirstStart(ctx, failure)
 	}
-	effect.Notes = append(effect.Notes, b.notes...)
+	effect.Notes, effect.Alerts = slices.Concat(effect.Notes, b.alerts, b.notes), b.alerts
 	return err
 }
 
@@ -67,18 +67,19 @@ func (b *build) verifyFirstStart(ctx context.Context, failure error) error {
 		return err
 	case len(b.after.Unmatched) > 0:
 		b.markIncomplete()
+		if b.needsRepair() {
+			b.notes = append(b.notes, "its last success has generated that; if the tool takes it for up to date, delete the tool's own cache")
+		}
 		return fmt.Errorf("it did not generate %s", model.ListPaths(b.after.Unmatched))
-	case !b.needsRepair():
-		return nil
 	}
-	if paths := b.listDoubtful(); paths != nil {
+	if paths := b.listDoubtful(); len(paths) > 0 {
 		return b.refuseUnrestored(paths)
 	}
-	if b.after.Sum != b.before.Sum {
+	if !b.needsRepair() || b.after.Sum != b.before.Sum {
 		return nil
 	}
 	b.markIncomplete()
-	if paths := b.listMissing(); paths != nil {
+	if paths := b.listLost(); paths != nil {
 		return b.refuseUnrestored(paths)
 	}
 	return b.refuseUnrestored(b.inputs.outputs.patterns)
@@ -95,11 +96,17 @@ func (b *build) hasList() bool { return b.before.Sum != "" && b.before.Compared 
 // listDoubtful returns the outputs that differ from the last success, and that the command has left as it found them.
 // A tool such as make takes a damaged file for up to date. Only contents count, because go build also gives such a file a
 // new modification time.
+//
+// If the command has another reason to run, settle accepts what it leaves, except the files that settle itself has put back.
 func (b *build) listDoubtful() []string {
-	if !b.hasList() {
+	if !b.hasList() || !b.needsRepair() && b.recovered == nil {
 		return nil
 	}
-	return listEqual(b.before.ListDiffering(), b.after.ListDiffering())
+	paths := listEqual(b.before.ListDiffering(), b.after.ListDiffering())
+	if !b.needsRepair() {
+		paths = slices.DeleteFunc(paths, func(name string) bool { return !slices.Contains(b.recovered, joinDir(b.dir, name)) })
+	}
+	return paths
 }
 
 // listEqual returns the sorted paths that have the same digest in both maps.
@@ -113,8 +120,8 @@ func listEqual(before, after map[string]string) (paths []string) {
 	return paths
 }
 
-// listMissing returns the outputs of the last success that do not exist after the command.
-func (b *build) listMissing() []string {
+// listLost returns the outputs of the last success that do not exist after the command.
+func (b *build) listLost() []string {
 	if !b.hasList() {
 		return nil
 	}
@@ -146,7 +153,7 @@ func (b *build) record(effect *model.Effect, isRefreshed bool) {
 	}
 	last, isRecorded := b.after.readRecord(b.lastSum)
 	if last.IsIncomplete && !isRefreshed {
-		effect.Notes = append(effect.Notes, noteStillMissing(b.listMissing(), b.inputs.ref)...)
+		effect.Notes = append(effect.Notes, noteStillMissing(b.listLost(), b.inputs.ref)...)
 	}
 	b.after.Remember()
 	b.after.saveRecord(newRecord(&b.after))
@@ -156,7 +163,7 @@ func (b *build) record(effect *model.Effect, isRefreshed bool) {
 	switch {
 	case b.moved != nil:
 		effect.Reason = b.describeSecondStart()
-	case isRecorded && b.hasOtherAttributes(last):
+	case isRecorded && b.hasOtherAttributes(last): // a change, although the contents are the same
 	case isSame && !strings.HasSuffix(b.lastState, failedMark):
 		effect.Unchanged = true
 		effect.Reason = "it ran, and its outputs are the same"
@@ -166,7 +173,7 @@ func (b *build) record(effect *model.Effect, isRefreshed bool) {
 // hasOtherAttributes reports whether the command leaves other execute bits or symlinks than at its last success. A
 // difference from b.before alone does not count, because a later step may set a mode that each build resets. Nor does an
 // attribute that was already lost before the command, as in a CI artifact.
-func (b *build) hasOtherAttributes(last record) bool {
+func (b *build) hasOtherAttributes(last attributeRecord) bool {
 	for digest := range b.after.Attributes {
 		if !last.has(digest) {
 			return true

@@ -224,7 +224,7 @@ func (i *inputs) due(now *inputState, ask model.Ask) string {
 	} else if changedMeanwhile {
 		changes = []string{"its inputs changed during its last run"}
 	} else if paths := now.files.listNewAttributes(); paths != nil {
-		changes = []string{"input " + model.ListPaths(paths) + " has a new execute bit or symlink target"}
+		changes = []string{"input " + model.ListPaths(paths) + " became executable or has a new symlink target"}
 	} else {
 		now.files.updateStamps(&ask)
 	}

@@ -111,7 +111,8 @@ func (f *InputFiles) describeLink() []string {
 	if link == "" {
 		return nil
 	}
-	const format = "inputs leave out the files behind the symlink %s; add %q to inputs to include them, or %q to exclude them"
+	const format = "inputs leave out the files behind the symlink %s; add %q to inputs to include them, " +
+		"or exclude the symlink or a directory above it, as with %q"
 	return []string{fmt.Sprintf(format, link, pattern, "!"+link)}
 }
 
@@ -125,7 +126,7 @@ func (i *inputs) explainUnmatched(ctx context.Context, dir, text string) string 
 	literal, tree := escapeBrackets.Replace(text), strings.TrimSuffix(text, "/")+"/**"
 	switch {
 	case excluded != nil && !matches(text, excluded) && matches(text, nil):
-		return ", because an item with ! excludes its files, wherever that item stands; exclude less"
+		return ", because an item with ! excludes its files, regardless of the order; narrow that exclusion"
 	case literal != text && matches(literal, excluded):
 		return ", because brackets are wildcards; write '" + literal + "'"
 	case i.IsPattern(text) && !strings.HasSuffix(text, "**") && matches(tree, excluded):

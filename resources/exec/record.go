@@ -6,9 +6,9 @@ import (
 	"slices"
 )
 
-// record is what settle stores about a command's inputs, or about its outputs, in addition to LastState. LastState cannot
+// attributeRecord is what settle stores about a command's inputs, or about its outputs, in addition to LastState. LastState cannot
 // grow, because settle 0.9 would then run the command again. Without a record, only names and contents are compared.
-type record struct {
+type attributeRecord struct {
 	Sum        string            `json:"sum"`                  // the InputFiles.Sum that the record belongs to
 	Attributes []string          `json:"attributes,omitempty"` // the sorted keys of InputFiles.Attributes
 	Variables  map[string]string `json:"variables,omitempty"`  // for inputs: the result of sumVariables
@@ -17,8 +17,8 @@ type record struct {
 }
 
 // newRecord returns a record for files, which also has the attributes of others.
-func newRecord(files *InputFiles, others ...*InputFiles) record {
-	r := record{Sum: files.Sum, Attributes: slices.Collect(maps.Keys(files.Attributes))}
+func newRecord(files *InputFiles, others ...*InputFiles) attributeRecord {
+	r := attributeRecord{Sum: files.Sum, Attributes: slices.Collect(maps.Keys(files.Attributes))}
 	for _, f := range others {
 		r.Attributes = slices.AppendSeq(r.Attributes, maps.Keys(f.Attributes))
 	}
@@ -28,20 +28,20 @@ func newRecord(files *InputFiles, others ...*InputFiles) record {
 }
 
 // has reports whether r has the attribute with this digest.
-func (r record) has(digest string) bool {
+func (r attributeRecord) has(digest string) bool {
 	_, isFound := slices.BinarySearch(r.Attributes, digest)
 	return isFound
 }
 
 // readRecord returns the stored record if it belongs to the files with this sum. A killed run may have left an older record.
-func (f *InputFiles) readRecord(sum string) (r record, ok bool) {
+func (f *InputFiles) readRecord(sum string) (r attributeRecord, ok bool) {
 	if f.Record == "" || json.Unmarshal([]byte(f.Record), &r) != nil || r.Sum != sum {
-		return record{}, false
+		return attributeRecord{}, false
 	}
 	return r, true
 }
 
-func (f *InputFiles) saveRecord(r record) {
+func (f *InputFiles) saveRecord(r attributeRecord) {
 	text, _ := json.Marshal(r) // cannot fail for this type
 	f.SaveRecord(string(text))
 }

@@ -7,11 +7,13 @@ import (
 	"io/fs"
 	"maps"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
+	"github.com/settle-cm/settle/model/shelltext"
 	"github.com/settle-cm/settle/resources/exec/internal/aside"
 )
 
@@ -27,6 +29,7 @@ type secondStart struct {
 	aside      aside.Dir
 	newOutputs map[string]fs.FileInfo // the outputs that the last success lacks, before the first start
 	moved      []string               // the doubtful outputs, once they are aside
+	recovered  []string               // the absolute paths that recoverMoved has put back
 }
 
 // mayStartTwice reports whether repeating the command is harmless. A deployment with an `undo` command may keep only one
@@ -50,9 +53,10 @@ func (c *command) locateAside(dir string) aside.Dir {
 
 // recoverMoved puts back the outputs that a killed run has left aside.
 func (b *build) recoverMoved() error {
-	saved, err := b.aside.Recover()
+	recovered, saved, err := b.aside.Recover()
+	b.recovered = recovered
 	if saved != nil {
-		b.notes = append(b.notes, "settle has put back the outputs that a killed run had moved aside; "+
+		b.alerts = append(b.alerts, "settle has put back the outputs that a killed run had moved aside; "+
 			"what was in their place is in the backup, as "+model.ListPaths(saved))
 	}
 	return err
@@ -60,7 +64,7 @@ func (b *build) recoverMoved() error {
 
 // statNewOutputs sets b.newOutputs.
 func (b *build) statNewOutputs() {
-	if !b.needsRepair() || !b.hasList() {
+	if !b.needsRepair() || !b.hasList() { // a recovered output was moved before, so it may be moved again
 		return
 	}
 	b.newOutputs = map[string]fs.FileInfo{}
@@ -69,8 +73,8 @@ func (b *build) statNewOutputs() {
 	}
 }
 
-// isForeign reports whether an output is new, and the command has not touched it. Something else has then written it.
-func (b *build) isForeign(name string) bool {
+// isNewAndUntouched reports whether an output is new, and the command has not touched it. Something else has then written it.
+func (b *build) isNewAndUntouched(name string) bool {
 	before, isNew := b.newOutputs[name]
 	if !isNew {
 		return false
@@ -84,7 +88,7 @@ func (b *build) isForeign(name string) bool {
 
 // moveDoubtful moves all doubtful outputs aside, or none. It reports whether the command has to start again.
 func (b *build) moveDoubtful(ctx context.Context) bool {
-	if b == nil || !b.needsRepair() {
+	if b == nil || !b.needsRepair() && b.recovered == nil {
 		return false
 	}
 	var err error
@@ -92,7 +96,7 @@ func (b *build) moveDoubtful(ctx context.Context) bool {
 		return false
 	}
 	names := b.listDoubtful()
-	if names == nil || slices.ContainsFunc(names, b.isForeign) {
+	if len(names) == 0 || slices.ContainsFunc(names, b.isNewAndUntouched) {
 		return false
 	}
 	paths := make([]string, len(names))
@@ -117,9 +121,12 @@ func (b *build) verifySecondStart(ctx context.Context, failure error) error {
 	case err != nil:
 		return err
 	case rejected != nil:
-		return fmt.Errorf("%w, although it started twice", b.refuseUnrestored(rejected))
+		return fmt.Errorf("%w in two starts", b.refuseUnrestored(rejected))
 	case len(b.after.Unmatched) > 0:
 		return fmt.Errorf("it did not generate %s", model.ListPaths(b.after.Unmatched))
+	case b.needsRepair() && b.after.ListNew() == nil && b.listLost() != nil: // new names may replace them, as with hashed names
+		b.markIncomplete()
+		return b.refuseUnrestored(b.listLost())
 	case restored == nil:
 		return nil
 	}
@@ -153,8 +160,9 @@ func (b *build) resolveMoved(first map[string]string, hasSucceeded bool) (restor
 		}
 	}
 	if restored != nil && err == nil {
-		b.notes = append(b.notes, "it has replaced "+model.ListPaths(restored)+" with the content of its last success; "+
-			"to get the previous content back from the backup, give settle restore the flag --force")
+		restore := "settle restore " + filepath.Base(b.inputs.BackupDir) + " " + shelltext.Quote(joinDir(b.dir, restored[0])) + " --force"
+		b.alerts = append(b.alerts, "it has replaced "+model.ListPaths(restored)+" with the content of its last success; "+
+			"to get the previous content of a file back, run "+restore)
 	}
 	return restored, rejected, cmp.Or(b.aside.PutBack(), err)
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/settle-cm/settle/model"
 )
@@ -14,14 +15,16 @@ import (
 var variableReference = model.Pattern(`\$\{?([A-Za-z_][A-Za-z0-9_]*)`)
 
 // sessionVariables describe the user's session, and differ between terminals and checkouts.
-var sessionVariables = []string{"HOME", "LOGNAME", "OLDPWD", "PATH", "PWD", "TMPDIR", "USER", runIDVariable}
+var sessionVariables = []string{"HOME", "LOGNAME", "OLDPWD", "PATH", "PWD", "SSH_AUTH_SOCK", "TMPDIR", "USER", runIDVariable}
 
-// sumVariables returns a digest for each variable that a shell command names, by name. It leaves out secrets.
+// sumVariables returns a digest for each variable that a shell command names, by name. It leaves out secrets, and the
+// variables that the command assigns itself.
 func (c *command) sumVariables(who account) map[string]string {
 	if !c.shell || len(c.argv) == 0 {
 		return nil
 	}
-	references := variableReference().FindAllStringSubmatch(c.argv[len(c.argv)-1], -1)
+	script := c.argv[len(c.argv)-1]
+	references := variableReference().FindAllStringSubmatch(script, -1)
 	if references == nil {
 		return nil
 	}
@@ -29,11 +32,21 @@ func (c *command) sumVariables(who account) map[string]string {
 	digests, isSecret := map[string]string{}, c.inputs.IsSecretVariable
 	for _, reference := range references {
 		name, value := reference[1], environ(env).get(reference[1])
-		if !slices.Contains(sessionVariables, name) && (isSecret == nil || !isSecret(name, value)) {
+		isInherited := !slices.Contains(sessionVariables, name) && !isAssigned(script, name)
+		if isInherited && (isSecret == nil || !isSecret(name, value)) {
 			digests[name] = sumTexts(c.inputs.Key(false), []string{name, value})
 		}
 	}
 	return digests
+}
+
+var variableAssignment = model.Pattern(`(?m)(?:^|[;&|(]|\bexport|\blocal)\s*([A-Za-z_][A-Za-z0-9_]*)=(\S*)`)
+
+// isAssigned reports whether a script gives the variable a value that does not use the inherited value.
+func isAssigned(script, name string) bool {
+	return slices.ContainsFunc(variableAssignment().FindAllStringSubmatch(script, -1), func(match []string) bool {
+		return match[1] == name && !strings.Contains(match[2], name)
+	})
 }
 
 // describeChangedVariable returns the note for a skipped command if a variable differs from the digests in last, or "".
@@ -45,7 +58,7 @@ func (c *command) describeChangedVariable(who account, last map[string]string) s
 	for _, name := range slices.Sorted(maps.Keys(last)) {
 		if digest, isCompared := now[name]; isCompared && digest != last[name] {
 			const format = `it is skipped although $%[1]s has changed since its last success; to make that count, ` +
-				`add %[1]s: "${env.%[1]s:-}" under environment`
+				`set %[1]s to "${env.%[1]s:-}" under environment`
 			return fmt.Sprintf(format, name)
 		}
 	}

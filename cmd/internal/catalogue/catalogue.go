@@ -37,7 +37,7 @@ func ListNames() (names []string) {
 var released embed.FS
 
 // ListReleased returns the catalogues of earlier releases, each laid out like the result of Files. `settle type update
-// --merge` uses them as the base of its three-way merge. They are sorted by file name, so 0.10.0 precedes 0.9.0.
+// --merge` uses them as the base of its three-way merge. They are not in the order of their releases.
 func ListReleased() (catalogues []fs.FS) {
 	entries, _ := released.ReadDir("released") // embedded, so it cannot fail
 	for _, entry := range entries {

@@ -21,11 +21,13 @@ func noteEmptyOutputs(m *model.Manifest, results []model.Result) (notes []model.
 	idle := map[int][]string{} // by the index of the command
 	for n := range m.Resources {
 		r := &m.Resources[n]
-		if o, isSelected := byID[r.ID()]; r.Off != "" || isSelected && (o.Acted || o.Status != model.Stable) {
+		own, isSelected := byID[r.ID()]
+		if r.Off != "" || isSelected && (own.Acted || own.Status != model.Stable) {
 			continue
 		}
 		for _, e := range r.Upstream {
-			if o := byID[m.Resources[e.On].ID()]; o.HasEmptyOutputs && missesRun(r, e, &m.Resources[e.On], o.Status) {
+			o := byID[m.Resources[e.On].ID()]
+			if o.HasEmptyOutputs && (isSelected || e.Refresh) && missesRun(r, e, &m.Resources[e.On], o.Status) {
 				idle[e.On] = append(idle[e.On], r.ID())
 			}
 		}

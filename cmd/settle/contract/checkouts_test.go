@@ -100,7 +100,7 @@ func (h *buildHistory) stepInCheckouts(event string) {
 	out, ok := h.run("settle apply")
 	if !ok {
 		// The last success may have built another commit, which the second start cannot restore.
-		if event != "damage" || !strings.Contains(out, "it did not restore dist/app, although it started twice") {
+		if event != "damage" || !strings.Contains(out, "it did not restore dist/app in two starts") {
 			h.t.Fatal("the apply has failed")
 		}
 		h.mustRun("grep -q " + damage + " dist/app; rm dist/app; settle apply")

@@ -4,7 +4,6 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"strings"
 
 	"github.com/bmatcuk/doublestar/v4"
 
@@ -37,16 +36,15 @@ func (i *inspector) addInput(read model.ReadPath) {
 
 // addInputDirectory records the files in a directory under `inputs` one by one, because Named would send all of it.
 func (i *inspector) addInputDirectory(dir string, in *fileset.Input) {
-	_, fate := i.Find(dir)
+	_, dirFate := i.Find(dir)
 	visit := func(name string, entry fs.DirEntry, err error) error {
-		below, _ := within(dir, name)
 		switch {
-		case err != nil, below == ".": // the host reports what is missing
-		case skipsInDirectory(entry, fate) || entry.IsDir() && in.ExcludeInDir.Cover(elsewhere+name, true):
-			if entry.IsDir() {
+		case err != nil: // the host reports what is missing
+		case entry.IsDir():
+			if entry.Name() == ".git" || in.ExcludeInDir.Cover(elsewhere+filepath.Clean(name), true) {
 				return fs.SkipDir
 			}
-		case in.IsSource(elsewhere+name) && i.isOrdinaryFile(name):
+		case entry.Name() != ".git" && in.IsSource(elsewhere+name) && i.isSentWith(dirFate, name):
 			i.Named = append(i.Named, name)
 		}
 		return nil
@@ -54,22 +52,16 @@ func (i *inspector) addInputDirectory(dir string, in *fileset.Input) {
 	_ = filepath.WalkDir(dir+"/", visit) // visit returns no error; the slash follows a symlink
 }
 
-// skipsInDirectory reports whether an entry is left to the rules for unreferenced files. That holds for hidden files, such
-// as an ignored .env, in a directory that is sent anyway. dirFate is the Fate of the directory under `inputs`.
-func skipsInDirectory(entry fs.DirEntry, dirFate Fate) bool {
-	return entry.Name() == ".git" || dirFate == Sent && strings.HasPrefix(entry.Name(), ".")
-}
-
-// isOrdinaryFile reports whether a path leads to a regular file that is no private key, password or part of an inventory.
-// These are sent only if the manifest references them directly, so that `inputs: .` does not give them to every host.
-func (i *inspector) isOrdinaryFile(file string) bool {
-	info, err := os.Stat(file)
-	if err != nil || !info.Mode().IsRegular() {
-		return false
-	}
+// isSentWith reports whether a directory under `inputs` sends a file in it. A directory that is sent anyway adds no
+// withheld file, so that `inputs: .` does not give every git-ignored file to the hosts. A withheld directory, such as
+// prebuilt artifacts, sends its regular files except private keys and passwords.
+func (i *inspector) isSentWith(dirFate Fate, file string) bool {
 	name, fate := i.Find(file)
-	if fate != Untracked && fate != Outside && fate != Linked {
+	if dirFate == Sent || fate.IsNeverSent() {
 		return fate == Sent
+	}
+	if info, err := os.Stat(file); err != nil || !info.Mode().IsRegular() {
+		return false
 	}
 	fate, _ = (&scanner{Site: i.Site}).judgeSecret(name) // an unreadable file counts as a key
 	return fate == Sent

@@ -154,10 +154,10 @@ func (d Dir) list() (paths []string, err error) {
 }
 
 // Recover puts back the files that a killed run has left in d. A file that has taken the place of a moved file may be half
-// written, or edited since. So it goes to the backup, and Recover returns its path there.
-func (d Dir) Recover() (saved []string, err error) {
+// written, or edited since. So it goes to the backup, and saved has its path there.
+func (d Dir) Recover() (recovered, saved []string, err error) {
 	if !exists(d.path()) || !d.isOwn() {
-		return nil, nil
+		return nil, nil, nil
 	}
 	paths, _ := d.list() // PutBack reports the error
 	for _, path := range paths {
@@ -166,11 +166,11 @@ func (d Dir) Recover() (saved []string, err error) {
 		}
 		as, err := d.copyToBackup(path, path+".interrupted")
 		if err != nil {
-			return saved, err
+			return nil, saved, err
 		}
 		saved = append(saved, as)
 	}
-	return saved, d.PutBack()
+	return paths, saved, d.PutBack()
 }
 
 // isOwn reports whether this user has created d. In a shared directory such as /tmp, another user could plant files in it.
