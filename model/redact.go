@@ -25,6 +25,10 @@ func (r *Report) Redact(redact func(string) string) {
 	}
 	for i := range r.Checks {
 		redactTexts(redact, &r.Checks[i].Reason)
+		r.Checks[i].Awaits = slices.Clone(r.Checks[i].Awaits)
+		for n := range r.Checks[i].Awaits {
+			redactTexts(redact, &r.Checks[i].Awaits[n])
+		}
 	}
 	r.Access.Redact(redact)
 	r.Violations.Redact(redact)

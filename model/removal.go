@@ -18,6 +18,9 @@ type Footprint struct {
 
 	Generates *fileset.Set // nil unless the resource is a command with `generates`
 
+	IsGroup   bool // the resource is an exec with `command: []`, which only requires other resources
+	SkipsUndo bool // the resource is a command with `undo: skip`
+
 	// These describe the path that the resource manages.
 	Directory bool // it must be a directory
 	Leaf      bool // it must not be a directory

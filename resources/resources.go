@@ -103,6 +103,8 @@ type World struct {
 	// IsSecretVariable and InPipeline are as in exec.Inputs.
 	IsSecretVariable func(name, value string) bool
 	InPipeline       bool
+	// IsForced is as in exec.Options.
+	IsForced func(id string) bool
 	// TestsAccess reports whether the test of the key access protects this run from a lock-out. It may be nil.
 	TestsAccess func() bool
 	// HasAccess reports whether the manifest has the key access. It may be nil.
@@ -158,6 +160,7 @@ func NewTable(w World) Table {
 		Inputs:   commandInputs(w),
 		Site:     w.Site,
 		Terminal: w.Terminal,
+		IsForced: w.IsForced,
 	}
 	purged := &sync.Map{} // directories that are an archive's alone
 	copies := &sync.Map{} // paths that a file resource copies from a source

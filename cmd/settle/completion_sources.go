@@ -20,6 +20,7 @@ func completionSources(a *app) map[string]complete.Source {
 		"DIR":           offerKind(complete.KindDirectories),
 		"CMD":           offerKind(complete.KindFiles),
 		"REF":           a.offerResources,
+		"TASK":          a.offerTasks,
 		"TAG":           a.offerTags,
 		"TOPIC":         a.offerTopics,
 		"RUN":           a.offerRuns,

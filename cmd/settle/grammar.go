@@ -7,6 +7,7 @@ type grammar struct {
 
 	Plan   planCommand   `cmd:"" group:"run" help:"Show what apply would do. Runs guards and changes nothing."`
 	Apply  applyCommand  `cmd:"" group:"run" help:"Bring the machine into the state that a manifest declares."`
+	Task   taskCommand   `cmd:"" group:"run" help:"Run commands of the manifest by their names, or list them."`
 	Undo   undoCommand   `cmd:"" group:"run" help:"Roll back the last run that has changed something."`
 	Run    runCommand    `cmd:"" group:"run" help:"Run one command on the hosts, over ssh."`
 	Gather gatherCommand `cmd:"" group:"run" help:"Write the facts that hosts read of each other into a file of the project."`

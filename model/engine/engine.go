@@ -72,6 +72,8 @@ type Options struct {
 	HasTerminal bool
 	// Grace is how long each closer may run once the context has ended; at least a second.
 	Grace time.Duration
+	// TagOffset is added to the number in each ProcessTag, so that the tags differ from those of the run's earlier walks.
+	TagOffset int
 	// Skips reports whether Act will skip a resource without a Check. No opener runs for it. It may be nil.
 	Skips func(*Task) bool
 }
@@ -415,7 +417,7 @@ func (w *walk) tag(n int) string {
 	if w.nodes[n].setback != nil { // a process of its first try may be left
 		n += len(w.nodes)
 	}
-	return w.plan.Run + "/" + strconv.Itoa(n+1)
+	return w.plan.Run + "/" + strconv.Itoa(w.opts.TagOffset+n+1)
 }
 
 // recordProcess records the process of a resource.

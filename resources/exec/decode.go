@@ -32,6 +32,9 @@ func Type(opts Options) model.Type {
 // decode turns the properties of one resource into an exec. It records every
 // problem in the body.
 func (w *world) decode(b *model.Body) model.Spec {
+	if isGroup(b) {
+		return decodeGroup(b)
+	}
 	c := &command{
 		w: w, base: b.Base, log: "on_failure", returns: []int{0},
 		timeout: b.Duration("timeout"), sensitive: b.Bool("sensitive"),

@@ -38,6 +38,8 @@ type Options struct {
 	Inputs   Inputs
 	Site     Site     // may be nil
 	Terminal Terminal // nil if settle has no terminal
+	// IsForced reports whether settle task --force runs the command with this id now. It may be nil.
+	IsForced func(id string) bool
 }
 
 // world is shared by all execs of a run.

@@ -34,3 +34,15 @@ func InstanceGuards(opts Options) func(b *model.Body) func(context.Context, mode
 		return c.Check
 	}
 }
+
+// force makes guards ignore `inputs`, `creates` and `refreshonly`, for settle task --force.
+func force(guards *model.Guards) {
+	read := guards.ReadInputs
+	guards.RefreshOnly = false
+	guards.ReadInputs = func(ctx context.Context) (due string, warnings []string, err error) {
+		if read != nil {
+			_, warnings, err = read(ctx)
+		}
+		return "--force", warnings, err
+	}
+}

@@ -53,6 +53,10 @@ func (c *command) decide(ctx context.Context, ask model.Ask) (model.Decision, er
 		files = &fileCheck{command: c, ask: ask, who: who, dir: dir, creates: guards.Creates}
 		guards.ReadInputs = files.read
 	}
+	isForced := c.w.IsForced != nil && c.w.IsForced(ask.ID)
+	if isForced {
+		force(&guards)
+	}
 	guards.RunGuard = func(ctx context.Context, g model.Guard) (int, error) { return c.runGuard(ctx, who, g) }
 	d, err := guards.Decide(ctx, ask)
 	d.Notes = append(d.Notes, c.noteWordsAsGuards(ask, &d, who)...)
@@ -60,6 +64,9 @@ func (c *command) decide(ctx context.Context, ask model.Ask) (model.Decision, er
 		return d, c.redactError(adviseShell(d.Guards, err))
 	}
 	d.Notes = append(d.Notes, noteBrokenPipes(d.Guards)...)
+	if isForced && d.Act && len(guards.Creates) > 0 {
+		d.Missing = true // so that a failed attempt marks the paths as unfinished
+	}
 	files.complete(&d)
 	switch {
 	case !d.Act:

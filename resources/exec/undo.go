@@ -42,6 +42,7 @@ func (c *command) decodeUndo(b *model.Body) {
 		b.Refuse("undo", "an undo does not reboot the machine", "write undo: skip, or leave it out")
 	case slices.Contains([]string{"again", "skip", "false"}, word):
 		c.undo.word, b.Stays = word, word == "false"
+		b.Footprint.SkipsUndo = word == "skip"
 		if v.Placeholders != nil {
 			v.Placeholders.Filled = word
 		}

@@ -31,6 +31,7 @@ type Request struct {
 	Parallel  *int
 	Labels    map[string]string
 	Keep      int
+	Task      *Task // nil unless the command is settle task; Selection then has all its names
 
 	StateDir, OnMissingState string
 	Grace, LockTimeout       time.Duration

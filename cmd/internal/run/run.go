@@ -50,6 +50,8 @@ type Progress interface {
 	// ReportResources and Times return the report data that Watch has collected.
 	ReportResources(results []model.Result) []model.ResourceReport
 	Times() []model.Times
+	// Explain prints why a name of settle task has run no command.
+	Explain(line string)
 }
 
 // run is the plan or the apply of one manifest.
@@ -73,6 +75,11 @@ type run struct {
 	results    []model.Result // results of the latest pass, including done
 	err        error          // the error that stopped the run
 
+	// These are for settle task.
+	turn        *turn                   // nil outside of a turn
+	turnResults map[string]model.Result // of the finished turns, by resource id
+	usedTags    int                     // see engine.Options.TagOffset
+
 	isSameProject bool      // see identity.Admission
 	otherName     string    // see identity.Admission
 	waitsSince    time.Time // see model.RefusedRun
@@ -82,7 +89,7 @@ type run struct {
 // is complete.
 func (j *Request) Run(ctx context.Context, l *scope.Project, show Progress) exit.Ending {
 	r := j.newRun(l, show)
-	r.end.Detailed = j.DetailedExitcode
+	r.end.Detailed, l.Report.IsTask = j.DetailedExitcode, j.Task != nil
 	if !r.open(ctx) {
 		r.end.Finish()
 		r.recordRefusal(ctx)
@@ -93,13 +100,10 @@ func (j *Request) Run(ctx context.Context, l *scope.Project, show Progress) exit
 	}
 	r.supervisor = r.newSupervisor()
 	r.err = r.supervisor.Start(ctx) // may finish an interrupted rollback
-	for {
-		s := schedule.New(r.newScheduleInput())
-		r.walk(ctx, s)
-		if !r.needsAnotherPass(ctx, s) {
-			break
-		}
-		r.readFacts(ctx, s.ListReadyFacts())
+	if j.Task != nil {
+		r.takeTurns(ctx)
+	} else {
+		r.walkPasses(ctx)
 	}
 	r.collect(ctx)
 	r.verifyAndUndo(ctx)
@@ -114,7 +118,7 @@ func (j *Request) newRun(l *scope.Project, show Progress) *run {
 	shared := &scope.Run{
 		Project: l, World: j.World(), Progress: show,
 		IsPlan: j.Mode == mode.Plan, Selection: j.Selection, SkipGuards: j.SkipGuards, Again: j.Again, Strict: j.Strict && j.Mode == mode.Apply,
-		HasSavedPlan: j.saved != nil, Planned: j.planned, Rollout: j.Rollout, HasNextLogin: j.HasNextLogin, Gate: j.Gate,
+		HasSavedPlan: j.saved != nil, Planned: j.planned, Rollout: j.Rollout, HasNextLogin: j.HasNextLogin, Gate: j.Gate, IsTask: j.Task != nil,
 	}
 	end := exit.Ending{Report: &l.Report, Began: time.Now()}
 	end.Redact = func(text string) string { return j.Masks.Redact(shared.Redact(text)) }
@@ -181,6 +185,22 @@ func (r *run) admit(ctx context.Context) *exit.Refusal {
 	return state.Refuse(r.state.oweRefreshes(r.l, append(listNamedClosers(r.l.Manifest, r.Selection), r.Refresh...)))
 }
 
+// walkPasses walks the selected resources, or those of the current turn, with as many passes as their facts need.
+func (r *run) walkPasses(ctx context.Context) {
+	for {
+		s := schedule.New(r.newScheduleInput())
+		r.walk(ctx, s)
+		if !r.needsAnotherPass(ctx, s) {
+			return
+		}
+		whole := r.l.Whole
+		r.readFacts(ctx, s.ListReadyFacts())
+		if t := r.turn; t != nil {
+			t.manifest = r.l.Facts.Reselect(whole, t.manifest, r.l.Whole, model.Selection{Only: []string{t.name}}, nil)
+		}
+	}
+}
+
 // walk runs one pass over the schedule and stores the results in r.
 func (r *run) walk(ctx context.Context, s *schedule.Schedule) {
 	opts := walk.Options{
@@ -191,14 +211,22 @@ func (r *run) walk(ctx context.Context, s *schedule.Schedule) {
 	}
 	r.last = walk.New(r.scope, s, opts)
 	r.results, r.err = r.last.Run(ctx, r.err)
+	r.usedTags += 2 * len(s.Manifest.Resources) // a second try has a tag of its own
 }
 
 func (r *run) newEngineOptions(s *schedule.Schedule) engine.Options {
 	shown := s.ListReported()
 	r.scope.MarkKnown(shown)
-	watch := r.supervisor.WatchRefreshes(r.show.Watch(shown, r.done))
+	var watch engine.Watch
+	act, tagOffset := r.chooseAct(s), 0
+	if r.turn != nil {
+		watch, act, tagOffset = r.watchTurn(shown), r.skipRepeats(act), r.usedTags
+	} else {
+		watch = r.show.Watch(shown, r.done)
+	}
+	watch = r.supervisor.WatchRefreshes(watch)
 	return engine.Options{
-		Act: r.chooseAct(s), Jobs: parallelism(r.Request, s.Manifest), FailFast: s.Input.FailFast && r.Mode == mode.Apply,
+		TagOffset: tagOffset, Act: act, Jobs: parallelism(r.Request, s.Manifest), FailFast: s.Input.FailFast && r.Mode == mode.Apply,
 		SkipGuards: r.SkipGuards, Probe: r.AskHelpers, Journal: r.state, RemembersState: r.state.locked != nil,
 		Grace: r.Grace, Boot: proc.BootID(), FindStray: proc.FindStray, Watch: r.state.recordProgress(shown, watch), Now: time.Now,
 		HasTerminal: r.Terminal != nil && r.Mode == mode.Apply,

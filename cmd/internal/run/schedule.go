@@ -39,8 +39,12 @@ func (r *run) newScheduleInput() schedule.Input {
 		opts.Origin = guest.Origin()
 		opts.EvalSymlinks = func(path string) string { return guest.Settled(files.Real(path)) }
 	}
+	selected := l.Manifest
+	if r.turn != nil {
+		selected = r.turn.manifest
+	}
 	return schedule.Input{
-		Review: opts, Selected: l.Manifest, Done: r.done,
+		Review: opts, Selected: selected, Done: r.done,
 		Unread: l.Facts.Unread, Blocked: l.Facts.Blocked, Waited: l.Facts.Waited, LastStates: r.state.LastStates,
 		IsPlan: r.Mode == mode.Plan, IsPartial: !r.Selection.SelectsAll(), ReplacesFact: r.ReplacesFact, PruneNow: r.PruneNow,
 		FailFast: r.FailFast || l.Whole.FailFast, OtherName: r.otherName,

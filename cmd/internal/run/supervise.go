@@ -38,7 +38,8 @@ func (r *run) verifyAndUndo(ctx context.Context) {
 // manifest reloaded with these facts, or nil if it read none.
 func (r *run) readFactsOfChecks(ctx context.Context) (withFacts *model.Manifest) {
 	waits := func(c model.Check) bool { return c.Spec == nil }
-	if r.Mode == mode.Plan || !r.Selection.SelectsAll() || !slices.ContainsFunc(r.l.Whole.ListChecksAndAlerts(), waits) {
+	isFiltered := !r.Selection.SelectsAll() && r.Task == nil
+	if r.Mode == mode.Plan || isFiltered || !slices.ContainsFunc(r.l.Whole.ListChecksAndAlerts(), waits) {
 		return nil
 	}
 	done, next, facts := map[string]model.Result{}, r.l.Loaded, r.l.Facts

@@ -95,6 +95,13 @@ func (p Progress) Inform(message string) {
 	}
 }
 
+// Explain prints a line without a log level, unless it is empty or the run has --quiet.
+func (p Progress) Explain(line string) {
+	if line != "" && !p.Quiet {
+		p.Err.PrintText(escape.Text(p.redactForPeople(line)))
+	}
+}
+
 // Insist prints a warning immediately under --quiet, where the report would omit it.
 func (p Progress) Insist(warning model.Problem) {
 	if p.Quiet {

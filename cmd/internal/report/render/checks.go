@@ -91,7 +91,9 @@ func checkCounts(r *model.Report) (text string) {
 		if s == model.CheckFailed {
 			n = countFailures(r)
 		}
-		if n > 0 && !isOutdated {
+		if s == model.CheckUnasked && r.IsTask { // most tasks have nothing to do with most checks
+			text += describeAwaiting(r)
+		} else if n > 0 && !isOutdated {
 			text += ", " + model.CountNoun(n, "check") + " " + styleOfCheck(s).Word
 		}
 	}
@@ -106,6 +108,16 @@ func checkCounts(r *model.Report) (text string) {
 	}
 	if r.IsUndone() {
 		text += phraseEnd + describeChecksNow(r)
+	}
+	return text
+}
+
+// describeAwaiting returns the part of the summary line for the health checks that wait for an owed refresh.
+func describeAwaiting(r *model.Report) (text string) {
+	for i := range r.Checks {
+		if c := &r.Checks[i]; c.Awaits != nil {
+			text += ", " + escape.Text(c.ID+" proves nothing until "+model.ListPaths(c.Awaits)+" has run")
+		}
 	}
 	return text
 }

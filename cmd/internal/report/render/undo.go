@@ -157,7 +157,7 @@ func undoLines(r *model.Report) (lines []string) {
 	}
 	if r.Held != nil {
 		for _, h := range r.Held.ListHolds() {
-			lines = append(lines, describeHold(&h))
+			lines = append(lines, describeHold(&h, r.IsTask))
 		}
 		if len(r.Held.ListHolds()) > 1 {
 			lines = append(lines, "apply --again would repeat all of these changes; with --only ID it repeats one")
@@ -169,9 +169,14 @@ func undoLines(r *model.Report) (lines []string) {
 	return lines
 }
 
+// taskHoldAdvice replaces health.HoldAdvice after settle task, because an apply does not run a command with `on_request`.
+const taskHoldAdvice = "correct the manifest or a git-tracked input, and run the task again; after any other fix, add --again"
+
 // adviseOnNewHold says how to end the hold that the report's rollback has created.
 func adviseOnNewHold(r *model.Report) string {
 	switch {
+	case r.IsTask:
+		return taskHoldAdvice
 	case r.Undo.IsSticky:
 		return health.StickyHoldAdvice
 	case r.IsUndone():
@@ -181,10 +186,14 @@ func adviseOnNewHold(r *model.Report) string {
 }
 
 // describeHold describes the resources that an undo hold blocked, and how to lift the hold.
-func describeHold(h *model.SingleHold) string {
+func describeHold(h *model.SingleHold, isTask bool) string {
 	held := "held: " + model.ListPaths(h.Resources) + " would repeat the undone run " + h.Run
 	advice := fmt.Sprintf("%s. A timer repeats it after you write again: %d in the manifest", health.HoldAdvice, h.Again)
 	switch {
+	case isTask && h.Worse != nil && !h.IsSticky:
+		return fmt.Sprintf("%s, which made %s fail; %s", held, model.ListPaths(h.Worse), taskHoldAdvice)
+	case isTask:
+		return "held: " + model.ListPaths(h.Resources) + " since run " + h.Run + "; after the fix, run the task with --again"
 	case h.IsSticky:
 		return fmt.Sprintf("held: %s since the undo of run %s; %s. For a timer, commit the fix with \"again: %d\" in the manifest",
 			model.ListPaths(h.Resources), h.Run, health.StickyHoldAdvice, h.Again)

@@ -27,6 +27,7 @@ type Project struct {
 	Store      journal.Store       // set when the state is opened
 	Facts      declaredfacts.Facts // includes the facts that were read since the latest load
 	InputFiles *inputs.Memory      // the input files of the manifest's commands
+	Forced     []string            // ids of the commands that settle task --force runs in the current turn
 
 	InventoryFiles []string // absolute paths of the inventory and variable files that `settle validate` has read
 

@@ -30,6 +30,7 @@ type Run struct {
 
 	// Copied from the run.Request.
 	IsPlan            bool
+	IsTask            bool // the run is that of settle task
 	Selection         model.Selection
 	SkipGuards, Again bool
 	Strict            bool // a warning fails its resource

@@ -3,6 +3,7 @@ package scope
 import (
 	"context"
 	"os"
+	"slices"
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/project"
@@ -50,6 +51,7 @@ func (p *Project) bindManifest(w resources.World, guest project.Guest) resources
 	w.IsSecretVariable = func(name, value string) bool {
 		return redact.ListEnvironSecrets([]string{name + "=" + value}) != nil || p.Redactor.Redact(value) != value
 	}
+	w.IsForced = func(id string) bool { return slices.Contains(p.Forced, id) }
 	w.HasAccess = func() bool { return p.Whole != nil && p.Whole.Access != nil }
 	w.HandOver = func(ctx context.Context, isPreview bool) (isMeant, hasWorked bool) {
 		if p.HandOver == nil {

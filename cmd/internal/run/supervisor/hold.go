@@ -27,6 +27,7 @@ type holdState struct {
 	strict    *guessed.StrictHold // extra rules if this run could not detect the lockout; independent of isInForce
 
 	hasPassedRetry bool // see finishRetries
+	isUnselected   bool // see skipsHold
 
 	mu       sync.Mutex
 	removals map[dueRemoval]bool
@@ -44,6 +45,10 @@ func (s *Supervisor) review(ctx context.Context, found *undo.Hold, all undo.Hold
 	stored := found.Clone()
 	h := &holdState{found: found, stored: stored, removals: map[dueRemoval]bool{}}
 	unseen := s.logins.FindStrictHold(stored)
+	if unseen == nil && s.skipsHold(stored) {
+		h.isUnselected = true
+		return h
+	}
 	if unseen == nil && !stored.AppliesTo(s.run.Selection) {
 		h.endReason = "this run selects other resources than the undone run"
 		return h
@@ -59,7 +64,7 @@ func (s *Supervisor) review(ctx context.Context, found *undo.Hold, all undo.Hold
 	h.isUnsure = outlook.Edits.IsUnknown && h.strict == nil && !stored.IsSticky
 	outlook.Holds = all
 	if s.comparesInputs(stored) {
-		outlook.Inputs = s.sumInitialInputs(ctx)
+		outlook.Inputs, outlook.Selected = s.sumInitialInputs(ctx), s.run.Project.Manifest.ListIDs()
 	}
 	if changes := h.listStrictlyHeld(ctx, outlook.Planned); changes != nil {
 		stored.Changes = changes
@@ -196,6 +201,8 @@ func (h *holdState) isRemovalHeld(id string) bool {
 // keep returns the hold to store for later runs, or nil if the hold has ended.
 func (s *Supervisor) keep(h *holdState) *undo.Hold {
 	switch {
+	case h.isUnselected:
+		return h.found
 	case h.strict != nil: // only a run that could detect the lockout may end the hold
 		return h.found
 	case s.isRetrying(h) && !h.hasPassedRetry:
@@ -203,7 +210,10 @@ func (s *Supervisor) keep(h *holdState) *undo.Hold {
 	case s.isLiftedButUnapplied(h):
 		return h.found
 	case !h.isInForce || s.hasNothingLeftToHold(h):
-		return nil
+		return s.keepUnselected(h)
+	}
+	if rest := s.keepUnselected(h); rest != nil { // Review may have dropped some of them
+		maps.Copy(h.stored.Changes, rest.Changes)
 	}
 	return h.stored
 }

@@ -65,6 +65,7 @@ func (s *Supervisor) reportHolds() {
 	hasEnded := map[string]bool{} // by run, which can have one hold for a failure and one for a rollback
 	for _, h := range s.holds {
 		switch {
+		case h.isUnselected:
 		case s.isRetrying(h): // see finishRetries
 		case s.keep(h) == nil:
 			if !hasEnded[h.found.Run] {

@@ -28,5 +28,5 @@ func (s *Supervisor) hashInputs(ctx context.Context) undo.TrackedInputs {
 // comparesInputs reports whether an edited input can end the hold in this run. The edit may not be the fix, so the run must
 // be able to roll back again, which a run with --only or tags cannot.
 func (s *Supervisor) comparesInputs(hold *undo.Hold) bool {
-	return hold.EndsByInputs() && s.mayUndoItself() && s.run.Selection.SelectsAll()
+	return hold.EndsByInputs() && s.mayUndoItself() && s.mayRollBackAgain(hold)
 }

@@ -54,6 +54,11 @@ func (s *Supervisor) reportCheck(a verdict.Answer) {
 		c.Reason += "; its former form fails too"
 	case model.CheckUnasked:
 	}
+	if c.Status == model.CheckPassed {
+		if c.Awaits = s.listAwaited(&a); c.Awaits != nil {
+			c.Status, c.Reason = model.CheckUnasked, "it may have tested the previous release, because "+model.ListPaths(c.Awaits)+" has not run"
+		}
+	}
 	c.IsEdited = s.judge.IsEdited(a.ID)
 	c.IsEarly = c.Status == model.CheckFailed && s.plansInstanceOf(a.ID) && !s.run.IsKnown(a.ID)
 	switch passed, wasAsked := s.judge.Before()[a.ID]; {

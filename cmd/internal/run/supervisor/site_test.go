@@ -170,6 +170,7 @@ func (silence) ReportResources([]model.Result) []model.ResourceReport { return n
 func (silence) Times() []model.Times                                  { return nil }
 func (silence) Await(string) func()                                   { return func() {} }
 func (silence) Inform(string)                                         {}
+func (silence) Explain(string)                                        {}
 func (silence) Insist(model.Problem)                                  {}
 
 // login stands in for ssh. It succeeds while the file keys has the key of ann, or the one that conf names.

@@ -27,7 +27,7 @@ func liftAll(all undo.Holds) (lifted holdStates) {
 
 // isRetrying reports whether --again or a higher `again` lets this run apply resources of the sticky hold h.
 func (s *Supervisor) isRetrying(h *holdState) bool {
-	return h.found.IsSticky && (s.run.Again || h.found.IsRetriedBy(s.run.Project.Whole))
+	return h.found.IsSticky && !h.isUnselected && (s.run.Again || h.found.IsRetriedBy(s.run.Project.Whole))
 }
 
 // keepRetried returns the hold to store until a retry succeeds. It raises Hold.Again to the manifest's `again`, so that a

@@ -23,6 +23,7 @@ func (s *Supervisor) VerifyAndUndo(ctx context.Context, walked scope.LastPass) e
 	s.logins.NoteLogin()
 	s.reportAnswers(answers)
 	s.noteRecovered(answers)
+	s.adviseCovers(answers)
 	s.logins.Verify(ctx, walked.Manifest.Resources, walked.Decisions, answers)
 	if s.run.Report().IsUndone() { // the run began by resuming a rollback
 		s.reportAfterUndo(answers)
@@ -67,6 +68,9 @@ func (s *Supervisor) acceptOrUndo(ctx context.Context, answers []verdict.Answer)
 		return s.undoRun(ctx, s.newOrder(causes), answers)
 	}
 	for _, a := range weighed[defersVerification] {
+		if s.run.IsTask && hasNoCovers(&a) { // see adviseCovers
+			continue
+		}
 		s.run.Note(a.ID+" is worse, and causes no undo yet, because the run has left out a resource or a refresh",
 			"the next apply that changes something is verified together with this one; settle undo --dry-run previews the rollback")
 	}
@@ -116,7 +120,7 @@ func (s *Supervisor) findConsequence(a verdict.Answer, postponed []string) conse
 		return onlyFails
 	case a.IsLockOutCheck() || a.ID == model.CheckPort: // after a lockout there may be no next run
 		return causesUndo
-	case !s.run.Selection.SelectsAll(): // a filtered run may need the rest of the manifest to work
+	case !s.mayRollBackFor(&a): // a filtered run may need the rest of the manifest to work
 		return defersVerification
 	case !a.CoversAll && s.awaitsRefresh(a, postponed): // the change is incomplete until the refresh runs
 		return defersVerification
@@ -133,7 +137,7 @@ func (s *Supervisor) awaitsRefresh(a verdict.Answer, postponed []string) bool {
 
 // mayUndo reports whether a regression of a health check that covers these resources would roll anything back.
 func (s *Supervisor) mayUndo(covers []string) bool {
-	if !s.run.NeedsVerification() || !s.run.Selection.SelectsAll() {
+	if !s.run.NeedsVerification() || !s.run.SelectsCovered(covers) {
 		return false
 	}
 	return s.run.Record().Concerns(undo.Order{Only: s.listScope(covers), IsAutomatic: true})
@@ -171,5 +175,9 @@ func (s *Supervisor) newOrder(causes []verdict.Answer) undo.Order {
 
 // newOrderForRun returns a request to roll back the whole run. login is the locked-out account, or "".
 func (s *Supervisor) newOrderForRun(worse []string, login string) undo.Order {
-	return undo.Order{IsAutomatic: true, Worse: worse, Login: login, Selection: s.run.Selection, Detection: s.logins.LockOutDetection()}
+	order := undo.Order{IsAutomatic: true, Worse: worse, Login: login, Selection: s.run.Selection, Detection: s.logins.LockOutDetection()}
+	if s.run.IsTask { // its hold applies to every run, because the task had all that the check covers
+		order.Selection = model.Selection{}
+	}
+	return order
 }

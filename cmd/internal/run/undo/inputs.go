@@ -56,7 +56,7 @@ func (h *Hold) endByInput(o ReviewInput) string {
 		return ""
 	}
 	hash := o.Edits.digester.hash
-	for _, r := range h.listProducers(o.Whole) {
+	for _, r := range h.listProducers(o.Whole, o.Selected) {
 		for _, pattern := range checkout.ListInputs(o.Whole, r) {
 			before := h.Inputs[hash(pattern)]
 			now, isInGit := o.Inputs[pattern]
@@ -69,13 +69,15 @@ func (h *Hold) endByInput(o ReviewInput) string {
 }
 
 // listProducers returns the held commands, and the resources that they subscribe to or whose declared outputs they read,
-// also indirectly. A step that is only required, such as a linter, does not affect what is released.
-func (h *Hold) listProducers(whole *model.Manifest) (producers []*model.Resource) {
+// also indirectly. A step that is only required, such as a linter, does not affect what is released. A command with
+// `on_request` counts only if it is in selected, because no other run would test the fix.
+func (h *Hold) listProducers(whole *model.Manifest, selected map[string]bool) (producers []*model.Resource) {
 	isUsed := map[int]bool{}
 	for _, n := range slices.Backward(whole.Order) {
 		r := &whole.Resources[n]
 		isHeldCommand := r.Type == "exec" && h.HasChange(r.ID())
-		if r.Off != "" || !isUsed[n] && !isHeldCommand {
+		isOff := r.IsDisabled() || r.OnRequest && !selected[r.ID()]
+		if isOff || !isUsed[n] && !isHeldCommand {
 			continue
 		}
 		producers = append(producers, r)

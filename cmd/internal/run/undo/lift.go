@@ -21,6 +21,7 @@ type ReviewInput struct {
 	Holds      Holds // all stored holds
 	Edits      *Edits
 	Inputs     map[string]checkout.InputSums // nil without git, or if no input can end the hold
+	Selected   map[string]bool               // ids of the run's resources; set with Inputs
 }
 
 // Review decides whether the current manifest and plan end the hold, and returns the reason as a message fragment. If the

@@ -85,10 +85,13 @@ func (j *Judge) runUntilFailure(ctx context.Context, queue []*Answer) {
 }
 
 // skips reports whether c is not run: while it depends on an unread fact, with --no-guards, or if none of the resources that
-// it covers is selected.
+// it covers is selected. settle task also leaves out a check without `covers` if no resource can have affected it.
 func (j *Judge) skips(c model.Check) bool {
 	if c.Spec == nil || j.run.SkipGuards {
 		return true
+	}
+	if j.run.IsTask && len(c.Covers) == 0 {
+		return !j.run.MayAffectChecks()
 	}
 	if j.run.Selection.SelectsAll() || len(c.Covers) == 0 {
 		return false

@@ -1,0 +1,83 @@
+package supervisor
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/settle-cm/settle/cmd/internal/run/undo"
+	"github.com/settle-cm/settle/cmd/internal/run/verdict"
+	"github.com/settle-cm/settle/model"
+)
+
+// Unlike a run with --only, settle task can be rolled back, and leaves the holds of other resources alone. This file has
+// the rules that differ.
+
+// hasNoCovers reports whether a is the result of a declared health check without `covers`.
+func hasNoCovers(a *verdict.Answer) bool { return !a.IsSign && len(a.Covers) == 0 && !a.CoversAll }
+
+// mayRollBackFor reports whether the selection allows a rollback for the health check a. For settle task, the manifest has
+// to state under `covers` which commands the check tests.
+func (s *Supervisor) mayRollBackFor(a *verdict.Answer) bool {
+	return s.run.SelectsCovered(a.ListUndone()) && (!s.run.IsTask || !hasNoCovers(a))
+}
+
+// adviseCovers adds a note for each failed health check that rolls no task back because it lacks `covers`.
+func (s *Supervisor) adviseCovers(answers []verdict.Answer) {
+	for i := range answers {
+		if a := &answers[i]; s.run.IsTask && hasNoCovers(a) && a.Status() == model.CheckFailed {
+			s.run.Note(a.ID+" has no covers, so it rolls no task back, and runs after each command that may change something",
+				"list the commands that it tests under covers, or give undo: skip to a command that it does not test")
+		}
+	}
+}
+
+// listAwaited returns the unselected subscribers to which the resources that a covers owe a refresh, such as a reload.
+func (s *Supervisor) listAwaited(a *verdict.Answer) (ids []string) {
+	if !s.run.IsTask || s.run.Journal == nil {
+		return nil
+	}
+	selected, memory := s.run.Project.Manifest.ListIDs(), s.run.Journal.Memory()
+	isByCovered := func(owed model.OwedRefresh) bool {
+		return !owed.IsCleanup && (slices.Contains(a.Covers, owed.By) || len(a.Covers) == 0 && selected[owed.By])
+	}
+	for n := range s.run.Project.Whole.Resources {
+		r := &s.run.Project.Whole.Resources[n]
+		if r.Off == "" && slices.ContainsFunc(memory.OwedTo(r), isByCovered) {
+			ids = append(ids, r.ID())
+		}
+	}
+	return ids
+}
+
+// skipsHold reports whether settle task has selected none of the resources that hold blocks. The hold then stays as it is.
+func (s *Supervisor) skipsHold(hold *undo.Hold) bool {
+	return s.run.IsTask && !slices.ContainsFunc(s.run.Project.Manifest.Resources, func(r model.Resource) bool { return hold.HasChange(r.ID()) })
+}
+
+// keepUnselected returns the part of a hold that settle task has not selected, or nil. Only a later run may end that part.
+func (s *Supervisor) keepUnselected(h *holdState) *undo.Hold {
+	if !s.run.IsTask {
+		return nil
+	}
+	rest, selected := h.found.Clone(), s.run.Project.Manifest.ListIDs()
+	maps.DeleteFunc(rest.Changes, func(id, _ string) bool { return selected[id] })
+	if len(rest.ListHeld()) == 0 {
+		return nil
+	}
+	return rest
+}
+
+// mayRollBackAgain reports whether the health checks that caused the hold could roll this run back too.
+func (s *Supervisor) mayRollBackAgain(hold *undo.Hold) bool {
+	if !s.run.IsTask {
+		return s.run.Selection.SelectsAll()
+	}
+	checks := s.run.Project.Whole.Checks
+	return !slices.ContainsFunc(hold.Cause.Worse, func(id string) bool {
+		at := slices.IndexFunc(checks, func(c model.Check) bool { return c.ID == id })
+		if at < 0 { // the built-in check of a service has the service's id
+			return !s.run.Project.Manifest.ListIDs()[id]
+		}
+		return !s.mayRollBackFor(&verdict.Answer{Check: checks[at]})
+	})
+}

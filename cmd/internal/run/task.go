@@ -1,0 +1,214 @@
+package run
+
+import (
+	"context"
+	"maps"
+	"slices"
+
+	"github.com/settle-cm/settle/cmd/internal/run/schedule"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/engine"
+)
+
+// settle task is one run with one turn for each name. A turn walks that name and its dependencies, as --only would, so a
+// resource may run in several turns: `test clean build` builds twice. The lock, the health checks, the holds and the undo
+// record belong to the whole run, whose selection is that of all names.
+
+// Task is the part of a Request that only settle task has.
+type Task struct {
+	Names []string // ids of the named commands, in the order of the command line
+	Named []string // Names, and the members of the groups among them
+	Force bool
+}
+
+// NewTask returns the Task for the commands of m with these ids.
+func NewTask(m *model.Manifest, ids []string, force bool) *Task {
+	t := &Task{Names: ids, Force: force}
+	for _, id := range ids {
+		t.Named = append(t.Named, listMembers(m, id)...)
+	}
+	return t
+}
+
+// listMembers returns id and, for a group, the ids of the commands that it requires, including those of nested groups.
+func listMembers(m *model.Manifest, id string) (ids []string) {
+	isMember := make([]bool, len(m.Resources))
+	for _, n := range slices.Backward(m.Order) {
+		r := &m.Resources[n]
+		if !isMember[n] && r.ID() != id {
+			continue
+		}
+		ids = append(ids, r.ID())
+		for _, e := range r.Upstream {
+			if r.Footprint.IsGroup && e.By == model.ByRequire && m.Resources[e.On].Type == "exec" {
+				isMember[e.On] = true
+			}
+		}
+	}
+	return ids
+}
+
+// turn is the walk for one name of settle task.
+type turn struct {
+	name     string          // the id of the named command
+	manifest *model.Manifest // that command and its dependencies
+}
+
+// takeTurns gives each name its turn, until one does not succeed. Afterwards r.results and r.last describe all turns.
+func (r *run) takeTurns(ctx context.Context) {
+	r.turnResults = map[string]model.Result{}
+	for i, name := range r.Task.Names {
+		if i > 0 {
+			r.state.Memory = r.state.replay()
+			_ = r.scope.LoadAgain(ctx) // discards what types have cached; on error, the loaded manifest is kept
+		}
+		if !r.takeTurn(ctx, name) {
+			break
+		}
+	}
+	r.turn, r.l.Forced = nil, nil
+	r.done = map[string]model.Result{}
+	for n := range r.l.Manifest.Resources {
+		id := r.l.Manifest.Resources[n].ID()
+		o := r.turnResults[id] // model.NotReached if no turn had it
+		o.ID = id
+		r.done[id] = o
+	}
+	all := r.newScheduleInput()
+	all.Unread = nil // this pass only collects the results, so it waits for no fact
+	r.walk(ctx, schedule.New(all))
+}
+
+// takeTurn walks one name, and reports whether the next name may follow.
+func (r *run) takeTurn(ctx context.Context, name string) bool {
+	r.turn, r.done = &turn{name, model.Selection{Only: []string{name}}.Select(r.l.Whole)}, nil
+	members := listMembers(r.turn.manifest, name)
+	if r.Task.Force {
+		r.l.Forced = members
+	}
+	r.walkPasses(ctx)
+	hasSucceeded := r.err == nil && ctx.Err() == nil
+	for _, o := range r.results {
+		r.turnResults[o.ID] = mergeTurns(r.turnResults[o.ID], o)
+		hasSucceeded = hasSucceeded && !o.Blocks()
+	}
+	if hasSucceeded {
+		r.show.Explain(r.explainIdle(members))
+	}
+	return hasSucceeded
+}
+
+// mergeTurns returns the result of a resource for the report, given its results in the earlier turns and in the latest turn.
+func mergeTurns(earlier, latest model.Result) model.Result {
+	merged := latest
+	switch {
+	case earlier.Status == model.NotReached:
+		return latest
+	case earlier.Acted && !latest.Acted && latest.Status != model.Failed, latest.Status == model.NotReached:
+		merged = earlier
+	case earlier.Status == model.Changed && latest.Status == model.Stable:
+		merged.Status = model.Changed
+	}
+	if earlier.Acted && latest.Acted {
+		merged.Duration += earlier.Duration
+	}
+	merged.Warnings, merged.Notes = joinDistinct(earlier.Warnings, latest.Warnings), joinDistinct(earlier.Notes, latest.Notes)
+	return merged
+}
+
+func joinDistinct(a, b []string) []string {
+	return slices.Concat(a, slices.DeleteFunc(slices.Clone(b), func(text string) bool { return slices.Contains(a, text) }))
+}
+
+// skipRepeats wraps act so that a dependency without guards runs only in the first turn that needs it. Inside a pair it
+// runs in each turn, because the closer has run in between.
+func (r *run) skipRepeats(act engine.Act) engine.Act {
+	isInPair := map[string]bool{}
+	for n := range r.turn.manifest.Resources {
+		if pair := r.turn.manifest.Resources[n].Pair; pair != nil {
+			for _, id := range slices.Concat([]string{pair.Opener, pair.Closer}, pair.Inside) {
+				isInPair[id] = true
+			}
+		}
+	}
+	return func(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {
+		isPlain := t.Resource.Spec.About().Unconditional && !isInPair[t.ID] && t.Ask.Refresh != model.Yes
+		if isPlain && t.ID != r.turn.name && r.turnResults[t.ID].Acted {
+			return model.Result{ID: t.ID, Status: model.Stable, Reason: "it has run for an earlier name"}, nil
+		}
+		return act(ctx, t)
+	}
+}
+
+// explainIdle returns why no command of the finished turn's name has run, or "". members is the result of listMembers.
+func (r *run) explainIdle(members []string) string {
+	var named *model.Resource
+	reason, mayForce := "", false
+	for n := range r.turn.manifest.Resources {
+		command, o := &r.turn.manifest.Resources[n], &r.results[n]
+		if command.ID() == r.turn.name {
+			named, reason = command, o.Reason
+		}
+		if !slices.Contains(members, o.ID) || command.Footprint.IsGroup {
+			continue
+		}
+		if o.Acted {
+			return ""
+		}
+		mayForce = mayForce || !r.Task.Force && isForceable(command, o)
+	}
+	if named == nil { // a fact has replaced it by several commands
+		return ""
+	}
+	if named.Footprint.IsGroup {
+		reason = "no command of the group is due"
+	}
+	if mayForce {
+		reason += "; --force runs it"
+	}
+	return named.Name + " did not run: " + reason
+}
+
+// isForceable reports whether only `inputs`, `creates` or `refreshonly` has kept a command from running.
+func isForceable(command *model.Resource, o *model.Result) bool {
+	return command.Pair == nil && !model.HasCause(o.Causes, model.CauseGuard) && !model.HasCause(o.Causes, model.CauseOff)
+}
+
+// watchTurn returns the Watch for a pass of a turn. The display has the resources of all turns, so that its indexes and
+// its counts stay the same.
+func (r *run) watchTurn(walked []model.Resource) engine.Watch {
+	all := slices.Clone(r.l.Manifest.Resources)
+	indexes := make(map[string]int, len(all))
+	for n := range all {
+		indexes[all[n].ID()] = n
+	}
+	shownAs := make([]int, len(walked))
+	for n := range walked {
+		at, isKnown := indexes[walked[n].ID()]
+		if !isKnown {
+			at, all = len(all), append(all, walked[n])
+		}
+		shownAs[n] = at
+	}
+	done := make(map[string]model.Result, len(all))
+	maps.Copy(done, r.turnResults)
+	for id, o := range r.done {
+		done[id] = mergeTurns(done[id], o)
+	}
+	return renumber(r.show.Watch(all, done), shownAs)
+}
+
+// renumber returns a Watch that calls w with shownAs[n] in place of n.
+func renumber(w engine.Watch, shownAs []int) engine.Watch {
+	mapped := engine.Watch{
+		Started:  func(n int) { w.Started(shownAs[n]) },
+		Finished: func(n int, o *model.Result) { w.Finished(shownAs[n], o) },
+	}
+	if w.Output != nil {
+		mapped.Output = func(n int, line []byte) { w.Output(shownAs[n], line) }
+	}
+	if w.CommandStarts != nil {
+		mapped.CommandStarts = func(n int, start model.CommandStart) func([]byte, bool) { return w.CommandStarts(shownAs[n], start) }
+	}
+	return mapped
+}

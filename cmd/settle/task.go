@@ -1,0 +1,175 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/settle-cm/settle/cmd/internal/cli/complete"
+	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/mode"
+	"github.com/settle-cm/settle/cmd/internal/project"
+	"github.com/settle-cm/settle/cmd/internal/project/argfiles"
+	"github.com/settle-cm/settle/cmd/internal/remote/operator"
+	"github.com/settle-cm/settle/cmd/internal/report/publish"
+	"github.com/settle-cm/settle/cmd/internal/report/render"
+	"github.com/settle-cm/settle/cmd/internal/run"
+	"github.com/settle-cm/settle/cmd/internal/run/scope"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/spelling"
+)
+
+type taskCommand struct {
+	Names []string `arg:"" optional:"" name:"task" sep:"none" help:"Names of commands, run one after the other. Without a name, the commands are listed."`
+
+	File  string `short:"f" placeholder:"FILE" help:"The manifest. Default: the nearest settle.yaml in the checkout."`
+	Force bool   `help:"Run the named commands whatever inputs, creates and refreshonly say. onlyif and unless still decide."`
+	Again bool   `help:"Repeat changes that were undone."`
+	valueFlags
+
+	Parallel *int `placeholder:"N" help:"Run at most N resources at once. Default: parallel in the manifest, else 1."`
+	Grace    span `default:"10s" placeholder:"TIME" help:"Time that a command gets to end after a signal, before it is killed. Default: 10s."`
+	lockFlags
+
+	Strict bool           `help:"Treat warnings of the manifest as problems (exit 65). A warning during the run fails its resource."`
+	CI     string         `enum:"auto,github,gitlab,none" default:"auto" placeholder:"SYSTEM" help:"Output for a CI system: auto (from environment variables), github, gitlab or none."`
+	Report []publish.File `sep:"none" placeholder:"FORMAT=FILE" help:"Write the report to a file, also after a failure: html, json, jsonl, junit, markdown or metrics. Repeatable."`
+}
+
+// Help is shown by settle task --help.
+func (*taskCommand) Help() string {
+	return `Runs each named command after its dependencies, and stops at the first failure.
+
+Examples:
+
+    settle task                       list the commands
+    settle task clean test            one after the other
+    settle task build --force         although its inputs are unchanged
+    settle task release --var tag=v2
+
+Exits as settle apply does.`
+}
+
+func (c *taskCommand) reportFlags() *reportFlags {
+	return &reportFlags{Output: "text", Strict: c.Strict, CI: c.CI, Report: c.Report}
+}
+
+func (c *taskCommand) runFlags() *runFlags {
+	return &runFlags{
+		Parallel: c.Parallel, FailFast: true, Grace: c.Grace, StateDir: c.StateDir, LockTimeout: c.LockTimeout, Again: c.Again, Stream: new(true),
+	}
+}
+
+// Validate refuses flags that make no sense. kong calls it.
+func (c *taskCommand) Validate() error {
+	if c.File == "-" {
+		return errors.New("--file takes no manifest from standard input: use settle apply --only NAME -")
+	}
+	return errors.Join(c.runFlags().Validate(), c.reportFlags().checkOutsideState(c.StateDir))
+}
+
+// findManifest returns the manifest of settle task without --file.
+func findManifest() string { return argfiles.DefaultManifest }
+
+func (c *taskCommand) run(a *app) []exit.Ending {
+	path := cmp.Or(c.File, findManifest())
+	if err := c.reportFlags().checkFiles(append(c.files(), path)); err != nil {
+		return a.printRefusal(&exit.Refusal{Code: exit.Usage, Err: err})
+	}
+	var hosts operator.Targets
+	if err := hosts.Resolve(path); err != nil || hosts.IsRemote() {
+		return a.printRefusal(exit.Refuse(exit.Usage, "%s is for other hosts, and settle task runs only on this machine: use settle apply --only NAME", path))
+	}
+	if len(c.Names) == 0 {
+		return c.list(a, path)
+	}
+	j := a.newJob(mode.Apply, *c.reportFlags(), *c.runFlags(), selectFlags{}, c.valueFlags)
+	ctx, stop := a.signals.Watch(context.Background(), j.Grace)
+	defer stop()
+	l := a.load(ctx, path, j.LoadOptions(a.inputs(ctx, j.values, path)))
+	j.Task = &run.Task{}
+	if l.Refused == nil {
+		ids, refused := findTasks(l.Whole, c.Names, path)
+		if refused != nil {
+			return a.printRefusal(refused)
+		}
+		j.Selection.Only, j.Task = ids, run.NewTask(l.Whole, ids, c.Force)
+	}
+	all := []*scope.Project{l}
+	j.Prepare(ctx, all)
+	return a.runManifests(ctx, j, all)
+}
+
+// list prints the names and descriptions of the commands.
+func (c *taskCommand) list(a *app, path string) []exit.Ending {
+	l := a.loadAlone(path, project.LoadOptions{Mode: mode.List}, c.valueFlags)
+	if l.Refused != nil {
+		return []exit.Ending{a.reportRefusal(l, "text")}
+	}
+	var rows [][]string
+	for _, r := range listTasks(l.Whole) {
+		rows = append(rows, []string{r.Name, l.Redactor.Redact(r.Description)})
+	}
+	a.redactFor("text", &rows)
+	a.print(render.AlignColumns(rows))
+	return []exit.Ending{{Report: &l.Report}}
+}
+
+// findTasks returns the id of the command for each name, alias or id in names.
+func findTasks(m *model.Manifest, names []string, path string) (ids []string, refused *exit.Refusal) {
+	byName := map[string]string{}
+	var known []string
+	for n := range m.Resources {
+		if r := &m.Resources[n]; r.Type == "exec" {
+			byName[r.Alias], byName[r.AliasID()], byName[r.Name], byName[r.ID()] = r.ID(), r.ID(), r.ID(), r.ID()
+			known = append(known, r.Name)
+		}
+	}
+	for _, name := range names {
+		if name != "" && byName[name] != "" {
+			ids = append(ids, byName[name])
+			continue
+		}
+		if meant := spelling.Suggest(name, known); meant != "" {
+			return nil, exit.Refuse(exit.Usage, "%s has no command %q; did you mean %q?", path, name, meant)
+		}
+		return nil, exit.Refuse(exit.Usage, "%s has no command %q: settle task lists the commands", path, name)
+	}
+	return ids, nil
+}
+
+// listTasks returns the commands that have a description, or all commands if none has one. It leaves out the commands of
+// roles, and those whose condition is false.
+func listTasks(m *model.Manifest) (tasks []*model.Resource) {
+	for n := range m.Resources {
+		if r := &m.Resources[n]; r.Type == "exec" && len(r.Instances) == 0 && !r.IsDisabled() {
+			tasks = append(tasks, r)
+		}
+	}
+	lacksDescription := func(r *model.Resource) bool { return r.Description == "" }
+	if described := slices.DeleteFunc(slices.Clone(tasks), lacksDescription); len(described) > 0 {
+		return described
+	}
+	return tasks
+}
+
+// offerTasks completes the names of settle task.
+func (a *app) offerTasks(cl *complete.CommandLine, _ string) complete.Answer {
+	answer, path := complete.Answer{Kind: complete.KindWords}, findManifest()
+	if given := cl.Flags["file"]; len(given) > 0 {
+		path = complete.ExpandHome(given[len(given)-1])
+	}
+	values, ok := a.readTypedValues(cl)
+	if !ok || !isRegularFile(path) {
+		return answer
+	}
+	l := a.load(context.Background(), path, project.LoadOptions{Mode: mode.List, Needs: project.NeedsResources, Values: values})
+	if l.Refused != nil {
+		return answer
+	}
+	for _, r := range listTasks(l.Whole) {
+		answer.Offers = append(answer.Offers, complete.Offer{Value: r.Name, About: l.Redactor.Redact(r.Description)})
+	}
+	return answer
+}
