@@ -36,6 +36,7 @@ func (a *app) publishOptionsOf(j *job) publish.Options {
 	o.StripColors = a.Color == "never"
 	o.JobLog = runinfo.LogOptions{InCI: publish.IsCI(j.report.CI), Stream: j.streams, Quiet: a.Quiet}
 	a.caller.redirectLog(&o)
+	a.directTaskOutput(&o, j.Task)
 	return o
 }
 

@@ -242,7 +242,7 @@ func (c *command) connectOutput(cmd *model.Command, stage model.Stage) {
 	if c.log == "true" {
 		cmd.Output = stage.Output
 	}
-	if stage.CommandStarts != nil {
+	if stage.CommandStarts != nil && !c.usesTerminal() { // the terminal announces the command, and gets its output
 		start := model.CommandStart{Output: model.OutputMode(c.log)}
 		start.ConnectStdout = func(stream model.StdoutStream) { cmd.Stdout = &stream }
 		for _, p := range c.env {

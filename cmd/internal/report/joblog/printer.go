@@ -51,13 +51,17 @@ func (p *Printer) announce(host string, e runinfo.LogEntry) {
 	if !p.announcesCommands() {
 		return
 	}
-	line := withHost(host, e.ID) + " started"
-	if e.Attempt > 1 {
-		line += fmt.Sprintf(" again (attempt %d)", e.Attempt)
-	}
+	line := describeStart(withHost(host, e.ID), e.Attempt)
 	if !p.Sections.Open(e.ID, line) {
 		p.Console.PrintText(escape.Text(line))
 	}
+}
+
+func describeStart(id string, attempt int) string {
+	if attempt > 1 {
+		return fmt.Sprintf("%s started again (attempt %d)", id, attempt)
+	}
+	return id + " started"
 }
 
 func (p *Printer) printLines(host string, e runinfo.LogEntry) {

@@ -15,6 +15,7 @@ func (p *Publisher) openJobLog() {
 		// runner from recognizing workflow commands such as ::add-mask::.
 		p.Err.StatusArea = nil
 	}
+	p.progress.HidesStatusArea = p.Task != nil
 	p.recorder = &joblog.Recorder{Options: p.JobLog, Secrets: p.EnvironSecrets}
 	p.printer = &joblog.Printer{Console: p.Err, Options: p.JobLog, IsGitHub: p.pipeline.system == "github", StripColors: p.StripColors}
 	if p.pipeline.system == "gitlab" && !p.Quiet {
@@ -33,6 +34,9 @@ func isExec(id string) bool { return strings.HasPrefix(id, "exec#") }
 // receives the output.
 func (p *Publisher) startCommand(n int, start model.CommandStart) func(chunk []byte, end bool) {
 	p.EnvironSecrets.Add(redact.ListEnvironSecrets(start.Environ)...)
+	if p.Task != nil {
+		return p.startTaskCommand(n, start)
+	}
 	return p.recorder.Start(p.run.Manifest.Resources[n].ID(), start.Output, func(e runinfo.LogEntry) {
 		// Whole secrets are already redacted. This second pass catches a path that ends inside a secret, a partly hidden
 		// secret, and a value that a failed command printed before masking it.
@@ -72,6 +76,7 @@ func (p *Publisher) openSection(n int) {
 // redacted report.
 func (p *Publisher) finishInJobLog(n int, shown *model.ResourceReport) (hasResult bool) {
 	p.recorder.Finish(shown)
+	p.Task.Finish(shown.ID)
 	if !isExec(shown.ID) {
 		p.printStoredOutput(n, shown)
 	}
@@ -100,5 +105,5 @@ func (p *Publisher) printStoredOutput(n int, shown *model.ResourceReport) {
 
 // markLogged sets r.IsOutputLogged, so that reports do not repeat output that is already in the job log.
 func (p *Publisher) markLogged(host string, r *model.ResourceReport) {
-	r.IsOutputLogged = r.Output != "" && p.printer.HasOutput(host, r.ID)
+	r.IsOutputLogged = r.Output != "" && (p.printer.HasOutput(host, r.ID) || p.Task.HasOutput(r.ID))
 }

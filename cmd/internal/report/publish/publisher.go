@@ -44,6 +44,8 @@ type Options struct {
 	SendLog     func(runinfo.LogEntry) // on a host of a run over ssh, it gets the job log in place of Err; else nil
 	StripColors bool                   // remove the colours from the output of commands
 
+	Task *joblog.Passthrough // for settle task outside CI, it gets the output of commands in place of the job log; else nil
+
 	Masks          *redact.Set // the values that commands have masked; may be nil
 	EnvironSecrets *redact.Set // hidden only in what people read; may be nil
 }
@@ -237,6 +239,9 @@ func (p *Publisher) Times() []model.Times { return p.times }
 // showsTableLater reports whether a person sees the status area now and the table
 // of the report on the same terminal later: each resource is to be shown once.
 func (p *Publisher) showsTableLater() bool {
+	if p.Task != nil {
+		return false
+	}
 	return p.Err.StatusArea != nil && p.Output == "text" && p.Columns > 0 && !p.Verbose
 }
 
@@ -317,6 +322,7 @@ func (p *Publisher) textOptions() render.Options {
 	return render.Options{
 		Verbose: p.Verbose, Quiet: p.Quiet, Color: p.Color, Titled: p.Titled, JoinsConverged: p.JoinsConverged,
 		Excerpts: p.Columns > 0, Columns: p.Columns, ASCII: terminal.IsASCII(os.Getenv), Durations: p.JobLog.InCI, Printed: p.Printed,
+		OmitsLoggedOutput: p.Task != nil,
 	}
 }
 

@@ -13,6 +13,8 @@ type Options struct {
 
 	Durations bool // each exec whose command has run has a row with its duration, also if nothing has changed
 
+	OmitsLoggedOutput bool // the details of a failure do not mention output that was printed while the command ran
+
 	Printed map[string]bool // the warnings that were printed before the run, by their String
 
 	ByHost         bool // the reports are those of several hosts: metrics get a label for them

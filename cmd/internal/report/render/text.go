@@ -321,7 +321,7 @@ func (t *textReport) failureDetails(r *model.Report, o *model.ResourceReport) {
 			t.field(g.Property, splitLines(guardAnswer(g)))
 		}
 	}
-	if !o.Quiet {
+	if isOmitted := t.OmitsLoggedOutput && o.IsOutputLogged; !o.Quiet && !isOmitted {
 		t.field("output", t.outputTail(r, o))
 	}
 	t.field("skipped", splitLines(skippedBecause(r, o)))

@@ -21,6 +21,8 @@ const (
 // Progress shows which resources are being run: in the status area of a
 // terminal, else in a log line whenever a command was silent for silentTime.
 type Progress struct {
+	HidesStatusArea bool // set before Begin, if the output of commands reaches the terminal unchanged
+
 	console *Console
 	stop    chan struct{}
 	stopped chan struct{}
@@ -46,6 +48,7 @@ type runningResource struct {
 	since           time.Time
 	silence         time.Time // when its last output, or the last log line about it, was written
 	hasHiddenOutput bool      // since then it has written output that the log does not show
+	mayBeSilent     bool      // see AllowSilence
 }
 
 // NewProgress returns a progress that writes to c.
@@ -114,7 +117,7 @@ func (p *Progress) draw(now time.Time) {
 		return
 	}
 	defer p.console.drawing.Unlock()
-	if s := p.console.StatusArea; s != nil {
+	if s := p.console.StatusArea; s != nil && !p.HidesStatusArea {
 		width, rows := s.size()
 		s.Show(p.statusLines(now, width, rows)...)
 		return
@@ -215,7 +218,7 @@ func (p *Progress) silentLines(now time.Time) []string {
 		if r.n != noResource && p.hadOutput[r.n].Swap(false) {
 			r.silence, r.hasHiddenOutput = now, false
 		}
-		if silent := now.Sub(r.silence); silent >= silentTime {
+		if silent := now.Sub(r.silence); silent >= silentTime && !r.mayBeSilent {
 			line := escape.Text(r.id) + " still runs after " + formatElapsed(now.Sub(r.since))
 			if !r.hasHiddenOutput {
 				line += ", silent for " + formatElapsed(silent)

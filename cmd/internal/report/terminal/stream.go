@@ -24,6 +24,8 @@ type Stream struct {
 	used     bool // something was written
 	gone     bool // the reader went away
 	err      error
+
+	isMidLine bool // a command has left a line unfinished; see Console.PrintRaw
 }
 
 // How long, and how much of, a command's output is buffered. Without a buffer a
@@ -95,10 +97,17 @@ func (s *Stream) write(p []byte) {
 	if s.gone || s.err != nil || len(p) == 0 {
 		return
 	}
-	s.used = true
+	if s.isMidLine {
+		p, s.isMidLine = append([]byte{'\n'}, p...), false
+	}
 	if s.terminal { // text is escaped already, but not a document such as JSON
 		p = escape.Invisible(p)
 	}
+	s.writeUnchanged(p)
+}
+
+func (s *Stream) writeUnchanged(p []byte) {
+	s.used = true
 	if _, err := s.w.Write(p); err != nil {
 		if s.gone = errors.Is(err, syscall.EPIPE) || errors.Is(err, errNotRead); !s.gone {
 			s.err = err

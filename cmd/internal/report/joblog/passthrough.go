@@ -1,0 +1,190 @@
+package joblog
+
+import (
+	"slices"
+	"sync"
+	"sync/atomic"
+
+	"github.com/settle-cm/settle/cmd/internal/redact"
+	"github.com/settle-cm/settle/cmd/internal/report/escape"
+	"github.com/settle-cm/settle/cmd/internal/report/terminal"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/providers/proc"
+)
+
+// Passthrough shows the output of commands as make does: at once, and unchanged except for secrets. A named command's
+// standard output goes to Stdout, and everything else to Console. Once two commands write to the same place at the same time,
+// both get a prefix on each line until they end. It is safe for concurrent use.
+type Passthrough struct {
+	Console   *terminal.Console
+	Stdout    *terminal.Stream
+	IsOneFile bool     // Console and Stdout are the same terminal, file or pipe
+	Named     []string // ids of the commands that the user has named
+
+	Quiet       bool        // announce nothing, and show only the output of Named
+	StripColors bool        // remove the colours from lines with a prefix
+	Secrets     *redact.Set // as in Recorder
+
+	mu      sync.Mutex
+	running map[string]*shownAttempt // by id
+	printed map[string]bool          // ids of the finished commands whose last attempt has printed something
+
+	stdoutMu        sync.Mutex // separate from mu, because a pager may block Stdout while other commands start
+	isStdoutMidLine bool
+}
+
+// shownAttempt is one run of a command in a Passthrough.
+type shownAttempt struct {
+	id              string
+	number          int
+	console, stdout usage
+	hasPrinted      atomic.Bool
+}
+
+// usage describes how an attempt uses Console, or a Stdout that is another file.
+type usage struct {
+	isUsed   bool
+	isShared atomic.Bool // another command has used it at the same time
+}
+
+// share marks both usages as shared if both are in use.
+func (u *usage) share(other *usage) {
+	if u.isUsed && other.isUsed {
+		u.isShared.Store(true)
+		other.isShared.Store(true)
+	}
+}
+
+// Start announces an attempt of a command, connects its standard output, and returns its model.Command.RawOutput.
+//
+// If Stdout has lost its reader, a named command gets SIGPIPE, as in a shell pipeline. With mustFinish, its output is dropped
+// instead.
+func (p *Passthrough) Start(id string, start model.CommandStart, mustFinish bool) func(chunk []byte, end bool) {
+	isNamed := slices.Contains(p.Named, id)
+	isShown := start.Output != model.OutputNever && (isNamed || !p.Quiet)
+	a := &shownAttempt{id: id, number: 1}
+	a.console.isUsed, a.stdout.isUsed = isShown || !p.Quiet, isShown && isNamed
+	p.register(a)
+	if !p.Quiet {
+		p.announce(a)
+	}
+	if !isShown {
+		return nil
+	}
+	if isNamed {
+		write := p.newStdoutWriter(a)
+		start.ConnectStdout(model.StdoutStream{HasStderr: p.IsOneFile, Write: func(chunk []byte, end bool) bool {
+			write(chunk, end)
+			return mustFinish || p.hasStdoutReader()
+		}})
+	}
+	return p.newConsoleWriter(a, p.Console.Stream)
+}
+
+// register numbers a, and records which running commands it overlaps.
+func (p *Passthrough) register(a *shownAttempt) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.running == nil {
+		p.running, p.printed = map[string]*shownAttempt{}, map[string]bool{}
+	}
+	for id, other := range p.running {
+		if id == a.id {
+			a.number = other.number + 1
+			continue
+		}
+		a.console.share(&other.console)
+		a.stdout.share(&other.stdout)
+	}
+	p.running[a.id] = a
+}
+
+func (p *Passthrough) announce(a *shownAttempt) {
+	line := escape.Text(describeStart(a.id, a.number))
+	if p.Console.Color {
+		line = "\x1b[2m" + line + "\x1b[0m"
+	}
+	p.Console.PrintText(line)
+}
+
+// hasStdoutReader reports whether standard output can still be written. With IsOneFile, lines with a prefix go through
+// Console, so Stdout alone would not notice that the reader is gone.
+func (p *Passthrough) hasStdoutReader() bool {
+	return p.Stdout.IsWritable() && (!p.IsOneFile || p.Console.IsWritable())
+}
+
+// newConsoleWriter returns the function for output that appears between settle's own lines. to is as in Console.PrintRaw.
+func (p *Passthrough) newConsoleWriter(a *shownAttempt, to *terminal.Stream) func(chunk []byte, end bool) {
+	return p.newWriter(a, &a.console, p.Console.LinePrefix(a.id), func(text []byte, hasPrefix bool) {
+		if hasPrefix {
+			_, _ = p.Console.Write(text) // a Stream never fails
+		} else {
+			p.Console.PrintRaw(to, text)
+		}
+	})
+}
+
+// newStdoutWriter returns the function for the standard output of a named command.
+func (p *Passthrough) newStdoutWriter(a *shownAttempt) func(chunk []byte, end bool) {
+	if p.IsOneFile {
+		return p.newConsoleWriter(a, p.Stdout)
+	}
+	return p.newWriter(a, &a.stdout, escape.Text(a.id)+" | ", func(text []byte, hasPrefix bool) {
+		p.stdoutMu.Lock()
+		defer p.stdoutMu.Unlock()
+		if hasPrefix && p.isStdoutMidLine {
+			p.Stdout.WriteRaw([]byte{'\n'})
+		}
+		p.Stdout.WriteRaw(text)
+		p.isStdoutMidLine = text[len(text)-1] != '\n'
+	})
+}
+
+// newWriter returns a function that redacts one stream, and passes it to emit: unchanged, or as whole lines with prefix once
+// u is shared. emit never gets an empty text.
+func (p *Passthrough) newWriter(a *shownAttempt, u *usage, prefix string, emit func([]byte, bool)) func([]byte, bool) {
+	var lines []byte
+	split := proc.SplitLines(func(line []byte) {
+		line = p.Secrets.RedactLine(line)
+		if p.StripColors {
+			line = []byte(escape.StripColorsOfRedacted(string(line)))
+		}
+		lines = append(escape.AppendColoredLine(append(lines, prefix...), line), '\n')
+	})
+	filter := p.Secrets.Stream()
+	return func(chunk []byte, end bool) {
+		text, hasPrefix := filter(chunk, end), u.isShared.Load()
+		if hasPrefix {
+			lines = lines[:0]
+			split(text, end)
+			text = lines
+		}
+		if len(text) > 0 {
+			a.hasPrinted.Store(true)
+			emit(text, hasPrefix)
+		}
+	}
+}
+
+// Finish records that a resource has finished. It does nothing if p is nil.
+func (p *Passthrough) Finish(id string) {
+	if p == nil {
+		return
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if a := p.running[id]; a != nil {
+		p.printed[id] = a.hasPrinted.Load()
+		delete(p.running, id)
+	}
+}
+
+// HasOutput reports whether a command has finished and the output of its last attempt was printed. p may be nil.
+func (p *Passthrough) HasOutput(id string) bool {
+	if p == nil {
+		return false
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.printed[id]
+}
