@@ -10,6 +10,8 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/redact"
 	"github.com/settle-cm/settle/cmd/internal/report/publish"
 	"github.com/settle-cm/settle/cmd/internal/report/terminal"
+	"github.com/settle-cm/settle/cmd/internal/run"
+	"github.com/settle-cm/settle/cmd/internal/signals"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/proc"
 	"github.com/settle-cm/settle/resources/exec"
@@ -17,18 +19,21 @@ import (
 
 // lender gives settle's terminal to interactive commands.
 type lender struct {
-	app *app
-	// ownsStdout reports whether a command may write to settle's standard output. Otherwise it gets standard error.
-	ownsStdout func(id string) bool
+	app     *app
+	request *run.Request
+	stdout  *terminal.Stream // nil if a program reads a report there
 }
 
 // newTerminal returns the function that runs interactive commands, or nil if settle has no terminal for them.
-func (a *app) newTerminal(f reportFlags) exec.Terminal {
+func (a *app) newTerminal(j *run.Request, f reportFlags) exec.Terminal {
 	if !a.hasTerminal(f.CI) {
 		return nil
 	}
-	isText := f.Output == "text" // a program reads the other formats
-	return (&lender{app: a, ownsStdout: func(string) bool { return isText }}).run
+	l := &lender{app: a, request: j}
+	if f.Output == "text" {
+		l.stdout = a.out
+	}
+	return l.run
 }
 
 // hasTerminal reports whether a person can answer a command. Some CI systems give a job a terminal that nobody watches. ci is
@@ -44,6 +49,7 @@ func (a *app) hasTerminal(ci string) bool {
 func (l *lender) run(ctx context.Context, id string, cmd model.Command, returns []int) (model.Exit, error) {
 	a := l.app
 	keys := a.signals.LendKeys()
+	defer takeKeysBack(keys, false) // also if the command does not start, or settle ends it
 	heading := "on the terminal"
 	if keys.FollowsCtrlC() && ctx.Err() == nil { // a closer, which may wait for its answer beyond the grace period
 		ctx = context.WithoutCancel(ctx)
@@ -56,21 +62,31 @@ func (l *lender) run(ctx context.Context, id string, cmd model.Command, returns 
 	}
 	a.environSecrets.Add(redact.ListEnvironSecrets(cmd.Env)...)
 	cmd.Redact = chainRedactors(cmd.Redact, a.environSecrets.Stream)
-	findInterrupt := func(exit model.Exit) *proc.Signalled {
-		by := &proc.Signalled{Signal: keys.TakeBack()}
-		if by.Signal == 0 && showsCtrlC(exit, returns) {
-			by.Signal = syscall.SIGINT
-		}
-		if by.Signal == 0 {
-			return nil
-		}
-		keys.Interrupt(by)
-		return by
+	var key *proc.Signalled
+	t := proc.Terminal{FindInterrupt: func(exit model.Exit) *proc.Signalled {
+		key = takeKeysBack(keys, showsCtrlC(exit, returns))
+		return key
+	}}
+	t.Stdout, t.Stderr = l.chooseOutputs(id)
+	exit, err := t.Run(ctx, cmd)
+	if task := l.request.Task; key != nil && task != nil && task.IsAfterLock {
+		return exit, nil // it changes nothing, so its exit status decides
 	}
-	stdout, stderr := l.chooseOutputs(id)
-	exit, err := proc.Terminal{Stdout: stdout, Stderr: stderr, FindInterrupt: findInterrupt}.Run(ctx, cmd)
-	findInterrupt(model.Exit{}) // Run does not call it if the command has not started, or settle has ended it
 	return exit, err
+}
+
+// takeKeysBack ends the loan of the keys. If one was pressed, or assumesCtrlC is set, it interrupts the run and returns the
+// signal. It may be called again.
+func takeKeysBack(keys *signals.Keys, assumesCtrlC bool) *proc.Signalled {
+	by := &proc.Signalled{Signal: keys.TakeBack()}
+	if by.Signal == 0 && assumesCtrlC {
+		by.Signal = syscall.SIGINT
+	}
+	if by.Signal == 0 {
+		return nil
+	}
+	keys.Interrupt(by)
+	return by
 }
 
 // showsCtrlC reports whether a command has ended as after Ctrl-C. If a program has set the terminal to raw mode, the key sends
@@ -80,14 +96,15 @@ func showsCtrlC(exit model.Exit, returns []int) bool {
 	return exit.Signal == "SIGINT" || exit.Code == code && !slices.Contains(returns, code)
 }
 
-// chooseOutputs returns a file for each stream that is a terminal, and settle's own writer for each redirected stream.
+// chooseOutputs returns a file for each stream that is a terminal, and settle's own writer for each redirected stream. With
+// settle task, only a named command gets standard output.
 func (l *lender) chooseOutputs(id string) (stdout, stderr io.Writer) {
-	stdout, stderr = l.app.out, l.app.err.Stream
+	stdout, stderr = l.stdout, l.app.err.Stream
 	if l.app.err.Terminal {
 		stderr = os.Stderr
 	}
-	switch {
-	case !l.ownsStdout(id):
+	switch task := l.request.Task; {
+	case l.stdout == nil, task != nil && !slices.Contains(task.Named, id):
 		return stderr, stderr
 	case terminal.IsTerminal(os.Stdout):
 		return os.Stdout, stderr

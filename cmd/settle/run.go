@@ -27,14 +27,16 @@ type job struct {
 
 func (a *app) newJob(m mode.Mode, report reportFlags, f runFlags, s selectFlags, values valueFlags) *job {
 	streams, _ := f.isStreaming() // Validate has checked it
-	return &job{report: report, values: values, timeout: time.Duration(f.RunTimeout), streams: streams, Request: run.Request{
+	j := &job{report: report, values: values, timeout: time.Duration(f.RunTimeout), streams: streams, Request: run.Request{
 		Mode: m, Selection: s.selection(), Refresh: f.Refresh, Parallel: f.Parallel, StateDir: f.StateDir, OnMissingState: f.OnMissingState,
 		Grace: time.Duration(f.Grace), LockTimeout: time.Duration(f.LockTimeout), Strict: report.Strict, FailFast: f.FailFast,
 		CleanEnv: f.CleanEnv, NoState: f.NoState, DetailedExitcode: f.DetailedExitcode, Prune: f.Prune, PruneNow: f.PruneNow,
 		Undo: f.Undo, Again: f.Again, Older: f.Older, Follow: f.Follow, Adopt: f.Adopt, Masks: a.caller.newMasks(report.CI),
 		ReplacesFact: len(values.Fact)+len(values.FactsFile) > 0, InPipeline: os.Getenv("CI") != "" || publish.DetectCI(report.CI) != "none",
-		Verbose: a.Verbose, Terminal: a.newTerminal(report),
+		Verbose: a.Verbose,
 	}}
+	j.Terminal = a.newTerminal(&j.Request, report)
+	return j
 }
 
 // walk loads every manifest before it runs any, so that nothing runs when one of them

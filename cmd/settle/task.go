@@ -98,7 +98,7 @@ func (c *taskCommand) run(a *app) []exit.Ending {
 	}
 	all := []*scope.Project{l}
 	j.Prepare(ctx, all)
-	return a.runManifests(ctx, j, all)
+	return a.startPostponed(ctx, j.Task, l, a.runManifests(ctx, j, all))
 }
 
 // list prints the names and descriptions of the commands.

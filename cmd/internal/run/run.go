@@ -220,7 +220,7 @@ func (r *run) newEngineOptions(s *schedule.Schedule) engine.Options {
 	var watch engine.Watch
 	act, tagOffset := r.chooseAct(s), 0
 	if r.turn != nil {
-		watch, act, tagOffset = r.watchTurn(shown), r.skipRepeats(act), r.usedTags
+		watch, act, tagOffset = r.watchTurn(shown), r.postponeLast(r.skipRepeats(act)), r.usedTags
 	} else {
 		watch = r.show.Watch(shown, r.done)
 	}
@@ -295,6 +295,7 @@ func (r *run) report(ctx context.Context) {
 	if r.state.locked != nil {
 		report.Backup, _ = backup.Measure(r.backupDir())
 	}
+	r.omitPostponed()
 	report.Summary = model.Summarize(r.Mode == mode.Plan, report.Resources, 0)
 	report.Summary.SetOwed(r.state.owed())
 	report.MarkOwed(r.state.owed())

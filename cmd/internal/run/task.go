@@ -19,6 +19,9 @@ type Task struct {
 	Names []string // ids of the named commands, in the order of the command line
 	Named []string // Names, and the members of the groups among them
 	Force bool
+
+	Postponed   *Postponed // set by the run if the last name has to start after the lock is released
+	IsAfterLock bool       // set by the caller when it starts Postponed
 }
 
 // NewTask returns the Task for the commands of m with these ids.
@@ -52,6 +55,7 @@ func listMembers(m *model.Manifest, id string) (ids []string) {
 type turn struct {
 	name     string          // the id of the named command
 	manifest *model.Manifest // that command and its dependencies
+	isLast   bool
 }
 
 // takeTurns gives each name its turn, until one does not succeed. Afterwards r.results and r.last describe all turns.
@@ -62,7 +66,7 @@ func (r *run) takeTurns(ctx context.Context) {
 			r.state.Memory = r.state.replay()
 			_ = r.scope.LoadAgain(ctx) // discards what types have cached; on error, the loaded manifest is kept
 		}
-		if !r.takeTurn(ctx, name) {
+		if !r.takeTurn(ctx, name, i == len(r.Task.Names)-1) {
 			break
 		}
 	}
@@ -80,8 +84,8 @@ func (r *run) takeTurns(ctx context.Context) {
 }
 
 // takeTurn walks one name, and reports whether the next name may follow.
-func (r *run) takeTurn(ctx context.Context, name string) bool {
-	r.turn, r.done = &turn{name, model.Selection{Only: []string{name}}.Select(r.l.Whole)}, nil
+func (r *run) takeTurn(ctx context.Context, name string, isLast bool) bool {
+	r.turn, r.done = &turn{name, model.Selection{Only: []string{name}}.Select(r.l.Whole), isLast}, nil
 	members := listMembers(r.turn.manifest, name)
 	if r.Task.Force {
 		r.l.Forced = members
@@ -92,7 +96,7 @@ func (r *run) takeTurn(ctx context.Context, name string) bool {
 		r.turnResults[o.ID] = mergeTurns(r.turnResults[o.ID], o)
 		hasSucceeded = hasSucceeded && !o.Blocks()
 	}
-	if hasSucceeded {
+	if hasSucceeded && r.Task.Postponed == nil {
 		r.show.Explain(r.explainIdle(members))
 	}
 	return hasSucceeded

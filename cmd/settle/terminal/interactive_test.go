@@ -68,10 +68,16 @@ func (d *desk) pid(name string) int {
 	return pid
 }
 
+func (d *desk) isRunning(pidFile string) bool {
+	d.t.Helper()
+	command, _ := os.ReadFile("/proc/" + strconv.Itoa(d.pid(pidFile)) + "/cmdline") // empty for a zombie
+	return len(command) > 0
+}
+
 func (d *desk) hasEnded(pidFile string) {
 	d.t.Helper()
-	if command, _ := os.ReadFile("/proc/" + strconv.Itoa(d.pid(pidFile)) + "/cmdline"); len(command) > 0 {
-		d.t.Errorf("%q still runs", command)
+	if d.isRunning(pidFile) {
+		d.t.Errorf("the process of the file %s still runs", pidFile)
 	}
 }
 
@@ -204,15 +210,29 @@ func TestInteractiveCloserWaitsAfterCtrlC(t *testing.T) {
 	d.has("closed", "")
 }
 
+// step writes its argument to the file "log" when it starts and when it ends.
+const step = `echo "$1" >>log; for i in $(seq 20); do env true; done; echo "$1" >>log`
+
 func TestInteractiveCommandRunsAlone(t *testing.T) {
 	d := startDesk(t, `
 - before: {command: sh step before}
 - alone: {command: sh step alone, interactive: true}
-- after: {command: sh step after}`,
-		"step", `echo "$1" >>log; for i in $(seq 20); do env true; done; echo "$1" >>log`)
+- after: {command: sh step after}`, "step", step)
 	d.runs("settle apply --parallel 3")
 	d.sees("exit=0")
 	d.has("log", "before\nbefore\nalone\nalone\nafter\nafter\n")
+}
+
+// An outstanding cleanup runs in the turn of its opener.
+func TestOutstandingInteractiveCleanupRunsAlone(t *testing.T) {
+	d := startDesk(t, `
+- other: {command: sh step other}
+- open: {command: "true"}
+- work: {command: "true", require: exec#open}
+- close: {command: test -e repaired && sh step close, closes: exec#open, interactive: true}`, "step", step)
+	d.runs("settle apply; touch repaired; rm log; settle apply --parallel 3")
+	d.sees("exit=0")
+	d.has("log", "other\nother\nclose\nclose\nclose\nclose\n")
 }
 
 func TestUndoGetsTheTerminal(t *testing.T) {
