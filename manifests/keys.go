@@ -174,6 +174,9 @@ func (r keyReader) readValue(p *model.Property, key, value *yaml.Node) (model.Va
 	} else if !f.MayBeOff {
 		r.env.WantFacts(found.ListUnreadFacts())
 	}
+	if !f.MayBeOff && p.Name != "description" {
+		r.env.MissingVariables().NeedAlways(found.ListUnreadFacts()...)
+	}
 	return v, ok
 }
 

@@ -67,6 +67,9 @@ type Source struct {
 	RefusesDecisions bool
 	// ListsPlaces asks for Result.Places.
 	ListsPlaces bool
+	// DefersRequired lists a required variable without a value in Result.MissingVariables, instead of refusing the manifest.
+	// The resources that use it get a model.Waiting. The caller must not prune, and must refuse a run that needs the variable.
+	DefersRequired bool
 
 	Folders Folders
 	Inputs
@@ -146,6 +149,8 @@ type Result struct {
 	// RequestedFacts are like Facts, but only a run that requests one of their users may read them. These users are the commands
 	// with `on_request` that use a fact which requires another such command.
 	RequestedFacts []model.Fact
+	// MissingVariables needs Source.DefersRequired. Each is also a failed fact in Facts, so that the load counts as incomplete.
+	MissingVariables []MissingVariable
 
 	Places []entry.Place // where its resources act, also those that are off; see Source.ListsPlaces
 
@@ -165,6 +170,7 @@ func Read(src Source, types []model.Type) Result {
 		r.UndecidedIncludes = l.undecided
 		peers, missing := l.describePeers()
 		r.Peers, r.Shared, l.facts = peers, l.shared, append(l.facts, missing...)
+		r.MissingVariables = l.takeMissingVariables()
 		r.OffFiles, r.AskedNames = l.env.ListOffFiles(len(l.facts) == 0), l.env.ListAskedNames()
 	}
 	if r.Problems, r.Warnings = l.finish(); len(r.Problems) == 0 {
@@ -282,7 +288,7 @@ func newEnv(src Source, s sources, sink *entry.Sink) *eval.Env {
 		Environ: src.Environ, Vars: src.Vars, VarFiles: src.VarFiles,
 		Facts: src.Facts, FactFiles: src.FactFiles, Host: src.Host, Elsewhere: src.Elsewhere, ReadFile: src.readFile(), List: src.List, Peek: src.Peek,
 		Decrypt: src.Decrypt, MaySkip: src.MaySkip, Foreign: src.Foreign, AnsibleFact: src.AnsibleFact, Readings: src.Readings, Inventory: src.Inventory,
-		ListsEncrypted: src.ListsEncrypted, LacksValues: src.LacksValues,
+		ListsEncrypted: src.ListsEncrypted, LacksValues: src.LacksValues, DefersRequired: src.DefersRequired,
 	}
 	if src.AnsibleManaged != nil {
 		in.Managed = sync.OnceValue(func() outside.Managed { return src.AnsibleManaged(src.Path) })

@@ -69,11 +69,19 @@ func (c *taskCommand) Validate() error {
 	return errors.Join(c.runFlags().Validate(), c.reportFlags().checkOutsideState(c.StateDir))
 }
 
-// findManifest returns the manifest of settle task without --file.
-func findManifest() string { return argfiles.DefaultManifest }
+// findManifest returns the manifest of settle task. file is the value of --file.
+func findManifest(file string) (string, error) {
+	if file != "" {
+		return file, nil
+	}
+	return argfiles.FindNearest()
+}
 
 func (c *taskCommand) run(a *app) []exit.Ending {
-	path := cmp.Or(c.File, findManifest())
+	path, err := findManifest(c.File)
+	if err != nil {
+		return a.printRefusal(&exit.Refusal{Code: exit.Denied, Err: err})
+	}
 	if err := c.reportFlags().checkFiles(append(c.files(), path)); err != nil {
 		return a.printRefusal(&exit.Refusal{Code: exit.Usage, Err: err})
 	}
@@ -87,7 +95,9 @@ func (c *taskCommand) run(a *app) []exit.Ending {
 	j := a.newJob(mode.Apply, *c.reportFlags(), *c.runFlags(), selectFlags{}, c.valueFlags)
 	ctx, stop := a.signals.Watch(context.Background(), j.Grace)
 	defer stop()
-	l := a.load(ctx, path, j.LoadOptions(a.inputs(ctx, j.values, path)))
+	options := j.LoadOptions(a.inputs(ctx, j.values, path))
+	options.DefersRequired = true
+	l := a.load(ctx, path, options)
 	j.Task = &run.Task{}
 	if l.Refused == nil {
 		ids, refused := findTasks(l.Whole, c.Names, path)
@@ -103,7 +113,7 @@ func (c *taskCommand) run(a *app) []exit.Ending {
 
 // list prints the names and descriptions of the commands.
 func (c *taskCommand) list(a *app, path string) []exit.Ending {
-	l := a.loadAlone(path, project.LoadOptions{Mode: mode.List}, c.valueFlags)
+	l := a.loadAlone(path, project.LoadOptions{Mode: mode.List, DefersRequired: true}, c.valueFlags)
 	if l.Refused != nil {
 		return []exit.Ending{a.reportRefusal(l, "text")}
 	}
@@ -127,8 +137,8 @@ func findTasks(m *model.Manifest, names []string, path string) (ids []string, re
 		}
 	}
 	for _, name := range names {
-		if name != "" && byName[name] != "" {
-			ids = append(ids, byName[name])
+		if id := cmp.Or(byName[name], run.FindUnnamedTask(m, name)); name != "" && id != "" {
+			ids = append(ids, id)
 			continue
 		}
 		if meant := spelling.Suggest(name, known); meant != "" {
@@ -156,15 +166,16 @@ func listTasks(m *model.Manifest) (tasks []*model.Resource) {
 
 // offerTasks completes the names of settle task.
 func (a *app) offerTasks(cl *complete.CommandLine, _ string) complete.Answer {
-	answer, path := complete.Answer{Kind: complete.KindWords}, findManifest()
+	answer, file := complete.Answer{Kind: complete.KindWords}, ""
 	if given := cl.Flags["file"]; len(given) > 0 {
-		path = complete.ExpandHome(given[len(given)-1])
+		file = complete.ExpandHome(given[len(given)-1])
 	}
+	path, err := findManifest(file)
 	values, ok := a.readTypedValues(cl)
-	if !ok || !isRegularFile(path) {
+	if err != nil || !ok || !isRegularFile(path) {
 		return answer
 	}
-	l := a.load(context.Background(), path, project.LoadOptions{Mode: mode.List, Needs: project.NeedsResources, Values: values})
+	l := a.load(context.Background(), path, project.LoadOptions{Mode: mode.List, Values: values, DefersRequired: true})
 	if l.Refused != nil {
 		return answer
 	}

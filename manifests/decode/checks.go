@@ -49,6 +49,9 @@ func (d *decoder) decodeQuestions(f file, k schema.QuestionKey, prefix string) {
 		if f.off == "" {
 			d.env.WantFacts(found.ListUnreadFacts())
 		}
+		if f.off == "" && k.Prefix == model.CheckPrefix { // without its name, the check is dropped with its `covers`
+			d.env.MissingVariables().NeedAlways(found.ListUnreadFacts()...)
+		}
 		if !ok || !d.sink.Spend(f.Pos(key), budget.Resources, 1) {
 			continue
 		}
@@ -98,6 +101,7 @@ func (d *decoder) decodeCheck(frame eval.Frame, item outline.Item, r *resource, 
 	c.Text = digests.Spell(item.Properties)
 	if awaited := slices.Concat(r.deciding, r.found.ListUnreadFacts()); len(awaited) > 0 {
 		d.env.WantFacts(awaited)
+		d.env.MissingVariables().AddCheck(c.ID, awaited)
 	} else {
 		c.Spec, _ = spec.(model.FactReader)
 		c.Sum = sumCheck(c.Text, &c.Check)

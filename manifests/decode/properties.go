@@ -77,6 +77,7 @@ func (d *decoder) readProperty(frame eval.Frame, p *model.Property, key, under *
 		if p.Kind == model.Refs && len(v.Items) > 0 && found.ListUnreadFacts() != nil {
 			body.Values[p.Name] = v // the references that are known
 		}
+		d.noteMissingVariables(frame, p, under, found, body)
 		if p.Secret {
 			d.addSecretTexts(under)
 		}

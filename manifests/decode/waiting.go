@@ -9,6 +9,7 @@ import (
 
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/manifests/eval"
+	"github.com/settle-cm/settle/manifests/internal/ownfacts"
 	"github.com/settle-cm/settle/manifests/outline"
 	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/manifests/parse"
@@ -75,6 +76,7 @@ func (d *decoder) wait(body *model.Body, r *resource, spec model.Spec, off strin
 	if len(facts) == 0 {
 		return spec, off
 	}
+	facts = addMissingVariables(facts, r)
 	w := &model.Waiting{Facts: slices.Clone(facts), Decides: len(r.deciding) > 0}
 	if spec != nil {
 		w.Inputs, w.Sources = spec.About().Inputs, spec.About().Sources
@@ -84,7 +86,7 @@ func (d *decoder) wait(body *model.Body, r *resource, spec model.Spec, off strin
 	keepCertainObjects(body, r, w)
 	body.Problems, body.Warnings = nil, nil
 	for _, id := range facts {
-		if outside.IsPeerFact(id) { // another host's fact, so there is no local resource to require
+		if outside.IsPeerFact(id) || ownfacts.IsVariable(id) { // there is no local resource to require
 			continue
 		}
 		body.Values["require"] = addRequired(body.Values["require"], body.Pos, model.Value{Pos: body.Pos, Text: id})

@@ -227,7 +227,7 @@ func (e *Env) checkVariable(v *variable, unread bool) {
 			if v.secret { // other users can read a command line
 				suggestion = "give it in an encrypted file under vars_from, or with SETTLE_VAR_" + v.name
 			}
-			e.sink.Refuse(newFrame(v.file, "vars").Problem(v.pos, fmt.Sprintf("the variable %s is required and not given", v.name), suggestion))
+			e.refuseOrDefer(v, newFrame(v.file, "vars").Problem(v.pos, fmt.Sprintf("the variable %s is required and not given", v.name), suggestion))
 		}
 		v.wrong = true
 	case v.deferred() != nil && (v.given.value != nil || !v.hasExpression()): // it is rendered when it is used

@@ -15,6 +15,7 @@ import (
 
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/manifests/internal/ccmeval"
+	"github.com/settle-cm/settle/manifests/internal/missingvars"
 	"github.com/settle-cm/settle/manifests/internal/outputs"
 	"github.com/settle-cm/settle/manifests/internal/project"
 	"github.com/settle-cm/settle/manifests/internal/secretparts"
@@ -37,6 +38,7 @@ type Env struct {
 	environ outside.Environ
 	facts   outside.Facts
 	own     ownFacts
+	missing missingvars.Set
 	outputs *outputs.Rounds // nil until the types are read
 	roles
 	edition   int // of the manifest

@@ -43,10 +43,10 @@ func IsUnreadFact(p model.Problem) bool { return ownfacts.IsUnread(p) }
 // ListUnreadFacts returns the ids of the facts that the evaluation needed but that have not been read yet.
 func (f *Found) ListUnreadFacts() (ids []string) { return ownfacts.ListUnread(f.Missing) }
 
-// HasOwnFacts reports whether the manifest or one of its types declares a fact. Instance outputs, and facts of other hosts
-// that turned out to be missing, count too, because they delay a value in the same way.
+// HasOwnFacts reports whether the manifest or one of its types declares a fact. Instance outputs, missing facts of other
+// hosts and deferred required variables count too, because they delay a value in the same way.
 func (e *Env) HasOwnFacts() bool {
-	return len(e.own.byName) > 0 || e.own.inTypes || e.Peers().HasMissing
+	return len(e.own.byName) > 0 || e.own.inTypes || e.Peers().HasMissing || len(e.missing.Variables) > 0
 }
 
 // WantFacts records unread facts that are needed outside of resources.
@@ -68,6 +68,10 @@ func (e *Env) DeclaresFact(s *Scope, key *yaml.Node) bool {
 // read.
 func (e *Env) RefuseOwnFacts(f Frame, n *yaml.Node, found Found) {
 	for _, id := range found.ListUnreadFacts() {
+		if ownfacts.IsVariable(id) {
+			e.missing.NeedAlways(id)
+			continue
+		}
 		if outside.IsPeerFact(id) {
 			e.refuse(f, n, "a fact of another host is not known yet when the "+f.Property+" is read", "use a variable")
 			continue

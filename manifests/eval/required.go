@@ -5,6 +5,8 @@ import (
 
 	"gopkg.in/yaml.v3"
 
+	"github.com/settle-cm/settle/manifests/internal/missingvars"
+	"github.com/settle-cm/settle/manifests/internal/ownfacts"
 	"github.com/settle-cm/settle/manifests/shape"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/value"
@@ -21,6 +23,22 @@ func readRequired(r shape.Reader, n *yaml.Node) (isRequired, refusesEmpty bool) 
 	}
 	read, _ := r.ReadBool(n)
 	return read.Bool, false
+}
+
+// MissingVariables returns the required variables without a value, if the load defers their errors.
+func (e *Env) MissingVariables() *missingvars.Set { return &e.missing }
+
+// refuseOrDefer reports that a required variable has no value. If the load defers that error, the variable evaluates like an
+// unread fact instead.
+func (e *Env) refuseOrDefer(v *variable, problem model.Problem) {
+	if !e.missing.IsOn {
+		e.sink.Refuse(problem)
+		return
+	}
+	v.missing = e.missing.Add(v.name, problem)
+	if v.known { // the hierarchy has evaluated it, so the values of other variables may be wrong
+		e.missing.NeedAlways(ownfacts.VariableID(v.name))
+	}
 }
 
 // isEmpty reports whether a value is an empty string, list or map.

@@ -24,6 +24,7 @@ type Inputs struct {
 	Foreign bool                                           // the facts and the environment are not known
 
 	LacksValues    bool // see manifests.Inputs
+	DefersRequired bool // see manifests.Source
 	ListsEncrypted bool // follow the uses of encrypted values
 
 	IsOfRole    func(variable string) bool // reports that a type of the project has a name among a role's defaults; may be nil

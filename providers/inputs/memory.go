@@ -63,6 +63,17 @@ func (m *Memory) HasChanged() bool {
 	return m.changed
 }
 
+// ListCommands returns the ids of the commands in the memory, or nil if it has not been loaded.
+func (m *Memory) ListCommands() (ids []string) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	for id := range m.lists {
+		command, _, _ := strings.Cut(id, "\x00")
+		ids = append(ids, command)
+	}
+	return ids
+}
+
 // Encode returns the memory as text. It returns nil when nothing has changed since it
 // was loaded. Commands whose id is not among ids are dropped.
 func (m *Memory) Encode(ids map[string]bool) []byte {

@@ -43,6 +43,8 @@ type Loaded struct {
 
 	IsIncomplete bool // it lacks the resources that depend on an encrypted file or on a fact
 
+	MissingVariables []manifests.MissingVariable // see LoadOptions.DefersRequired
+
 	Places []entry.Place // where the resources of the first load act; only for a Guest
 
 	FactsAtLoad declaredfacts.Facts   // the facts that this load has used, and the facts that it lacked
@@ -70,6 +72,8 @@ type LoadOptions struct {
 	Values                            // for its expressions
 
 	AssumesFacts bool // the first load may use usual values of facts; the caller must confirm them or reload
+
+	DefersRequired bool // as in manifests.Source
 
 	Gathers []string // the facts that settle gather asks for
 
@@ -133,7 +137,7 @@ func load(ctx context.Context, path string, o LoadOptions) *Loaded {
 		o.AllowMissingKey()
 	}
 	src.Inputs, src.RefusesDecisions = o.Inputs, o.Mode == mode.Validate
-	src.ListsPlaces = o.Guest != nil
+	src.ListsPlaces, src.DefersRequired = o.Guest != nil, o.DefersRequired
 	if o.AssumesFacts {
 		src.AssumedFacts = map[string]string{}
 	}
@@ -162,7 +166,7 @@ func (l *Loaded) decode(ctx context.Context) {
 		return
 	}
 	l.Types = read.Types
-	l.IsIncomplete = read.Incomplete
+	l.IsIncomplete, l.MissingVariables = read.Incomplete, read.MissingVariables
 	l.assumed = l.Source.AssumedFacts
 	l.Source.AssumedFacts = nil
 	if l.Source.ListsPlaces {

@@ -127,6 +127,7 @@ func (j *Request) Prepare(ctx context.Context, all []*scope.Project) {
 	for _, l := range all {
 		if l.Refused == nil {
 			j.checkPermission(l)
+			checkVariables(l)
 			j.checkSavable(l)
 		}
 	}

@@ -213,7 +213,7 @@ func (m *runState) saveInputs(l *scope.Project) error {
 	if m.locked == nil || !l.InputFiles.HasChanged() {
 		return nil
 	}
-	return m.locked.SaveInputs(l.InputFiles.Encode(l.Whole.ListIDs()))
+	return m.locked.SaveInputs(l.InputFiles.Encode(listPossibleIDs(l)))
 }
 
 // close saves the report of an apply and releases the lock. Errors are added to e, so they show in the history and in the

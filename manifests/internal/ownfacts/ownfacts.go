@@ -31,6 +31,15 @@ func Unread(ids ...string) (missing model.Problems) {
 	return missing
 }
 
+// variablePrefix cannot clash with the id of a declared fact, whose name begins with a letter.
+const variablePrefix = model.FactType + "#$"
+
+// VariableID returns the id under which a required variable without a value is treated as an unread fact.
+func VariableID(name string) string { return variablePrefix + name }
+
+// IsVariable reports whether id came from VariableID.
+func IsVariable(id string) bool { return strings.HasPrefix(id, variablePrefix) }
+
 // IsUnread reports whether p is the placeholder for a fact that has not been read yet.
 func IsUnread(p model.Problem) bool { return p.Advice == unread }
 

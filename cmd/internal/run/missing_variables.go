@@ -1,0 +1,76 @@
+package run
+
+import (
+	"slices"
+
+	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/run/scope"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/value"
+)
+
+// settle task loads a manifest although required variables have no value; see project.LoadOptions.DefersRequired. Each such
+// variable stays in Facts.Unread, so the run keeps the claims, holds and refreshes of the resources that it cannot evaluate.
+
+// checkVariables refuses a run that needs a required variable without a value, with the errors that the loader has deferred.
+func checkVariables(l *scope.Project) {
+	if len(l.MissingVariables) == 0 {
+		return
+	}
+	checks := listPossibleChecks(l)
+	for _, v := range l.MissingVariables {
+		if v.IsNeeded(l.Manifest, checks) {
+			l.Report.Problems = append(l.Report.Problems, v.Problem)
+		}
+	}
+	if count := len(l.Report.Problems); count > 0 {
+		l.Report.Problems = l.Report.Problems.Sort()
+		l.Refuse(exit.Refuse(exit.Invalid, "%s: %s", l.Path, model.CountNoun(count, "problem")))
+	}
+}
+
+// FindUnnamedTask returns the id of a command that may get this name once a missing value is given, or "". Selecting that
+// command reports the missing value, which helps more than an error about an unknown name.
+func FindUnnamedTask(m *model.Manifest, name string) string {
+	for n := range m.Resources {
+		r := &m.Resources[n]
+		if w, waits := r.Spec.(*model.Waiting); waits && w.Err != nil && r.Type == "exec" && value.MayBecome(r.Name, name) {
+			return r.ID()
+		}
+	}
+	return ""
+}
+
+// listPossibleChecks returns the health checks that settle task may run for the selected resources.
+func listPossibleChecks(l *scope.Project) []model.Check {
+	selected, mayAffect := l.Manifest.ListIDs(), (&scope.Run{Project: l}).MayAffectChecks()
+	return slices.DeleteFunc(slices.Clone(l.Whole.Checks), func(c model.Check) bool {
+		if len(c.Covers) == 0 {
+			return !mayAffect
+		}
+		return !slices.ContainsFunc(c.Covers, func(id string) bool { return selected[id] })
+	})
+}
+
+// listPossibleIDs returns the ids of the declared resources, and of the commands with stored inputs that a placeholder may
+// stand for, because its name has an unread fact or a missing variable.
+func listPossibleIDs(l *scope.Project) map[string]bool {
+	ids := l.Whole.ListIDs()
+	var undeclared []string
+	for _, id := range l.InputFiles.ListCommands() {
+		if !ids[id] {
+			undeclared = append(undeclared, id)
+		}
+	}
+	for n := 0; undeclared != nil && n < len(l.Whole.Resources); n++ {
+		r := &l.Whole.Resources[n]
+		if _, waits := r.Spec.(*model.Waiting); !waits {
+			continue
+		}
+		matches := value.NewMatcher(r.ID())
+		for _, id := range undeclared {
+			ids[id] = ids[id] || matches(id)
+		}
+	}
+	return ids
+}
