@@ -42,7 +42,7 @@ var rooms = map[string][]string{
 
 	"cmd/internal/project": {
 		"model", "providers", "manifests", "resources", "cmd/internal/exit", "cmd/internal/encrypted", "cmd/internal/catalogue", "cmd/internal/bounded", "cmd/internal/mode",
-		"cmd/internal/checkout",
+		"cmd/internal/checkout", "cmd/internal/git",
 	},
 
 	"cmd/internal/run":    {"model", "providers", "manifests", "resources", "cmd/internal/exit", "cmd/internal/encrypted", "cmd/internal/bounded", "cmd/internal/catalogue", "cmd/internal/git", "cmd/internal/checkout", "cmd/internal/project", "cmd/internal/redact", "cmd/internal/runinfo", "cmd/internal/health", "cmd/internal/mode"},

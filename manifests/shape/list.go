@@ -30,6 +30,9 @@ func (r Reader) readTexts(n *yaml.Node, kind model.Kind) (model.Value, bool) {
 		return r.RefuseForm(n, kind.String(), "")
 	}
 	v := model.Value{Pos: r.File.Pos(n), Shape: model.List, Items: slices.Grow(r.Room[:0], len(n.Content))}
+	if f := r.Of(n); f != nil && kind == model.CommandLine && len(n.Content) == 0 { // only a literal [] declares a group
+		v.Placeholders = &model.Placeholders{Expressions: f.From}
+	}
 	all := true
 	for _, item := range n.Content {
 		item = parse.Target(item)

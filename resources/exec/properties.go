@@ -10,7 +10,9 @@ var properties = []model.Property{
 
 The posix provider splits the line into words by the quoting rules of sh, and expands nothing: $USER, * and | are passed as they are. An operator such as && is an error when the manifest is loaded. The shell provider passes the whole text to /bin/sh.
 
-A program name without a slash is looked up in path, else in PATH. A name with a slash is relative to cwd.`,
+A program name without a slash is looked up in path, else in PATH. A name with a slash is relative to cwd.
+
+With require, the empty list [] makes the resource a group. It runs nothing itself, and settle task NAME runs what it requires.`,
 		Example: "/usr/bin/tar -xzf app.tar.gz"},
 	{Name: "provider", Kind: model.Choice, Choices: []string{"posix", "shell"}, Default: "posix", Meaning: "posix splits the command into words and starts it without a shell; shell runs the text with /bin/sh -c",
 		More: `settle inserts values as data. With posix, ${var.x} is one word or a part of one. In shell text, settle quotes the value for its place: between words, in "…", in '…' and in $(…). Where quoting is impossible, the expression is an error: in here-documents, backquotes, comments, arithmetic and names, and in text that eval or sh -c read again. There, pass the value with environment: {NAME: "${var.x}"} and use "$NAME".

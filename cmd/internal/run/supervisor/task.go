@@ -31,6 +31,15 @@ func (s *Supervisor) adviseCovers(answers []verdict.Answer) {
 	}
 }
 
+// leavesUnverified reports whether settle task has left out a health check that covers a change in the undo record. That
+// change is from an earlier run, such as a killed deployment, so a later run has to verify it.
+func (s *Supervisor) leavesUnverified(answers []verdict.Answer) bool {
+	return s.run.IsTask && slices.ContainsFunc(answers, func(a verdict.Answer) bool {
+		isLeftOut := !a.IsAsked && len(a.Covers) > 0 && !s.run.SelectsCovered(a.Covers)
+		return isLeftOut && s.run.Record().Concerns(undo.Order{Only: a.Covers, IsAutomatic: true})
+	})
+}
+
 // listAwaited returns the unselected subscribers to which the resources that a covers owe a refresh, such as a reload.
 func (s *Supervisor) listAwaited(a *verdict.Answer) (ids []string) {
 	if !s.run.IsTask || s.run.Journal == nil {

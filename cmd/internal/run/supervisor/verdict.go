@@ -79,7 +79,7 @@ func (s *Supervisor) acceptOrUndo(ctx context.Context, answers []verdict.Answer)
 	}
 	s.isVerificationDeferred = len(weighed[defersVerification]) > 0
 	outcome := undo.VerdictGiven
-	if len(postponed)+len(weighed[defersVerification]) > 0 {
+	if len(postponed)+len(weighed[defersVerification]) > 0 || s.leavesUnverified(answers) {
 		outcome = undo.VerdictPostponed
 	}
 	return s.run.Recorder.Seal(ctx, outcome, len(worse) == 0)
