@@ -103,7 +103,7 @@ func TestMistakesAreExplained(t *testing.T) {
 }
 
 // A missing value is empty in data and the hierarchy, and where there is no data.
-func TestMissingValuesAllEmptyInPlaces(t *testing.T) {
+func TestMissingValuesAreEmptyInPlaces(t *testing.T) {
 	t.Parallel()
 	w := world()
 	w.Lenient = true

@@ -64,7 +64,7 @@ func (b *build) recoverMoved() error {
 
 // statNewOutputs sets b.newOutputs.
 func (b *build) statNewOutputs() {
-	if !b.needsRepair() || !b.hasList() { // a recovered output was moved before, so it may be moved again
+	if !b.needsRepair() || !b.hasList() {
 		return
 	}
 	b.newOutputs = map[string]fs.FileInfo{}
@@ -133,7 +133,8 @@ func (b *build) verifySecondStart(ctx context.Context, failure error) error {
 	// The first start may have built other outputs from a damaged file. make misses that within one tick of the clock.
 	maps.DeleteFunc(first, func(name, _ string) bool { _, isMoved := slices.BinarySearch(b.moved, name); return isMoved })
 	if paths := listEqual(first, b.after.ListDiffering()); paths != nil {
-		return fmt.Errorf("it built %s while %s was damaged; apply again", model.ListPaths(paths), model.ListPaths(restored))
+		b.notes = append(b.notes, "the damaged file is repaired, so the next apply can rebuild the others")
+		return fmt.Errorf("it built %s while %s was damaged", model.ListPaths(paths), model.ListPaths(restored))
 	}
 	return nil
 }
@@ -162,7 +163,7 @@ func (b *build) resolveMoved(first map[string]string, hasSucceeded bool) (restor
 	if restored != nil && err == nil {
 		restore := "settle restore " + filepath.Base(b.inputs.BackupDir) + " " + shelltext.Quote(joinDir(b.dir, restored[0])) + " --force"
 		b.alerts = append(b.alerts, "it has replaced "+model.ListPaths(restored)+" with the content of its last success; "+
-			"to get the previous content of a file back, run "+restore)
+			"to get your version back, run "+restore+" for each file, with this run's --ssh or --state-dir")
 	}
 	return restored, rejected, cmp.Or(b.aside.PutBack(), err)
 }

@@ -40,7 +40,7 @@ func (c *command) sumVariables(who account) map[string]string {
 	return digests
 }
 
-var variableAssignment = model.Pattern(`(?m)(?:^|[;&|(]|\bexport|\blocal)\s*([A-Za-z_][A-Za-z0-9_]*)=(\S*)`)
+var variableAssignment = model.Pattern(`(?m)(?:^|[;&|(]|\b(?:export|local|then|else|do))\s*([A-Za-z_][A-Za-z0-9_]*)=(\S*)`)
 
 // isAssigned reports whether a script gives the variable a value that does not use the inherited value.
 func isAssigned(script, name string) bool {

@@ -36,6 +36,7 @@ func (i *inspector) addInput(read model.ReadPath) {
 
 // addInputDirectory records the files in a directory under `inputs` one by one, because Named would send all of it.
 func (i *inspector) addInputDirectory(dir string, in *fileset.Input) {
+	i.InputDirs = append(i.InputDirs, dir)
 	_, dirFate := i.Find(dir)
 	visit := func(name string, entry fs.DirEntry, err error) error {
 		switch {

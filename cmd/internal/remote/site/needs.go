@@ -39,6 +39,7 @@ type Inspection struct {
 	Texts     [][]byte       // contents of the files that were read
 
 	Delegated []Delegated
+	InputDirs []string // the directories under `inputs`, whose files are in Named
 }
 
 // Mentions reports whether text occurs in any file that the load read.
