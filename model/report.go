@@ -25,7 +25,7 @@ type Report struct {
 	Host       string            `json:"host"`
 	Started    time.Time         `json:"started"`
 	Labels     map[string]string `json:"labels,omitempty"` // given with --label
-	IsTask     bool              `json:"task,omitempty"`   // the apply is that of settle task
+	IsTask     bool              `json:"task,omitempty"`   // settle task has started the run
 	DurationMS int64             `json:"duration_ms"`
 	ExitCode   int               `json:"exit_code"`
 	Error      string            `json:"error"`

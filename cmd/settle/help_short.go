@@ -20,7 +20,7 @@ const (
 // commonNames maps a command path to the subcommands and flags that -h explains; the others are only listed by name. For a
 // command without an entry, -h explains all subcommands and non-global flags.
 var commonNames = map[string]string{
-	"":             "init plan apply task undo status check explain type secret help",
+	"":             "init plan apply task undo status check type secret help",
 	"plan":         "ssh sudo limit only var out detailed-exitcode verbose",
 	"apply":        "confirm ssh sudo limit only var plan prune verbose",
 	"task":         "force file var parallel again",

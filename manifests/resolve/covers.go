@@ -32,7 +32,8 @@ func resolvePins(in *entry.Entries, names *names, opts Options, sink *entry.Sink
 	}
 }
 
-// listIDs resolves references to resource ids in manifest order, without adding dependencies. The result is never nil.
+// listIDs resolves references to resource ids in manifest order, without adding dependencies. A group stands for the
+// resources that it requires. The result is never nil.
 func (x *names) listIDs(subject entry.Subject, references []model.Value, opts Options, sink *entry.Sink) []string {
 	ids := []string{}
 	var named []int
@@ -43,6 +44,7 @@ func (x *names) listIDs(subject entry.Subject, references []model.Value, opts Op
 		}
 		named = append(named, found...)
 	}
+	named = expandGroups(x.in.Resources, named)
 	slices.Sort(named)
 	for _, n := range slices.Compact(named) {
 		if x.in.Resources[n].Type != model.FactType {

@@ -1,30 +1,54 @@
 package resolve
 
 import (
+	"slices"
+
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/model"
 )
 
-// refuseGroupRefreshes refuses a subscription to a group by its exact name, and a `notify` on it. A group never runs, so the
-// refresh would be lost. Call it before patterns are expanded, which may match a group by chance.
-func refuseGroupRefreshes(in entry.Entries, names *names, sink *entry.Sink) {
-	hasGroup := false
-	for n := 0; !hasGroup && n < len(in.Resources); n++ {
-		hasGroup = in.Resources[n].Footprint.IsGroup
-	}
-	if !hasGroup {
+// refuseGroupTriggers refuses `subscribe`, `notify` and `closes` with the exact name of a group. A group never runs, so the
+// refresh or the cleanup would be lost. Call it before patterns are expanded, which may match a group by chance.
+func refuseGroupTriggers(in entry.Entries, names *names, sink *entry.Sink) {
+	if !slices.ContainsFunc(in.Resources, func(r model.Resource) bool { return r.Footprint.IsGroup }) {
 		return
 	}
-	for _, by := range []model.EdgeKind{model.BySubscribe, model.ByNotify} {
+	for by := range in.Links {
+		kind := model.EdgeKind(by)
 		for _, links := range in.Links[by] {
-			for i := 0; !links.IsDerived && i < len(links.Items); i++ {
+			property := kind.String()
+			if links.Closes {
+				property = entry.Closes
+			} else if links.IsDerived || kind != model.BySubscribe && kind != model.ByNotify {
+				continue
+			}
+			for i := range links.Items {
 				link := links.Link(i)
 				ref, _ := model.ParseRef(link.Text)
 				if n, exists := names.indexes[ref]; exists && in.Resources[n].Footprint.IsGroup {
-					subject := entry.Subject{ID: in.IDs[link.From], Property: by.String()}
+					subject := entry.Subject{ID: in.IDs[link.From], Property: property}
 					sink.Refuse(subject.Problem(link.Pos, in.IDs[n]+" is a group, which neither changes nor runs", "name its commands instead"))
 				}
 			}
 		}
 	}
+}
+
+// expandGroups replaces each group in indexes by the resources that it requires, also through nested groups.
+func expandGroups(resources []model.Resource, indexes []int) (expanded []int) {
+	isSeen := map[int]bool{}
+	for open := slices.Clone(indexes); len(open) > 0; open = open[1:] {
+		n := open[0]
+		if !resources[n].Footprint.IsGroup {
+			expanded = append(expanded, n)
+			continue
+		}
+		for _, e := range resources[n].Upstream {
+			if e.By == model.ByRequire && !isSeen[n] {
+				open = append(open, e.On)
+			}
+		}
+		isSeen[n] = true
+	}
+	return expanded
 }

@@ -32,7 +32,7 @@ func Resolve(in entry.Entries, opts Options, sink *entry.Sink) Result {
 	refuseSecondPaths(in, sink)
 	names := indexNames(in, sink)
 	requests := checkRequests(in, names, sink)
-	refuseGroupRefreshes(in, names, sink)
+	refuseGroupTriggers(in, names, sink)
 	patterns.AddUnnamed(&in, names.has, sink)
 	patterns.Expand(&in, names.has, sink)
 	cycles := addEdges(in, names, opts, sink)

@@ -68,7 +68,7 @@ func (b *build) verifyFirstStart(ctx context.Context, failure error) error {
 	case len(b.after.Unmatched) > 0:
 		b.markIncomplete()
 		if b.needsRepair() {
-			b.notes = append(b.notes, "its last success has generated that; if the tool takes it for up to date, delete the tool's own cache")
+			b.notes = append(b.notes, "its last success wrote that output; if the build tool skips it as up to date, delete the tool's cache")
 		}
 		return fmt.Errorf("it did not generate %s", model.ListPaths(b.after.Unmatched))
 	}
@@ -132,7 +132,7 @@ func (b *build) listLost() []string {
 func (b *build) refuseUnrestored(paths []string) error {
 	b.notes = append(b.notes, "its outputs differ from its last success; if the command does not write that file, "+
 		"exclude it with ! under generates; if the file is correct, apply with --refresh "+shelltext.Quote(b.inputs.ref.String())+
-		"; otherwise delete the outputs and apply again")
+		", or use settle task --force; otherwise delete the outputs and apply again")
 	return fmt.Errorf("it did not restore %s", model.ListPaths(paths))
 }
 

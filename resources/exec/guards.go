@@ -46,3 +46,6 @@ func force(guards *model.Guards) {
 		return "--force", warnings, err
 	}
 }
+
+// isForced reports whether settle task --force runs the command now.
+func (c *command) isForced() bool { return c.w.IsForced != nil && c.w.IsForced(c.inputs.ref.String()) }

@@ -53,7 +53,7 @@ func (c *command) decide(ctx context.Context, ask model.Ask) (model.Decision, er
 		files = &fileCheck{command: c, ask: ask, who: who, dir: dir, creates: guards.Creates}
 		guards.ReadInputs = files.read
 	}
-	isForced := c.w.IsForced != nil && c.w.IsForced(ask.ID)
+	isForced := c.isForced()
 	if isForced {
 		force(&guards)
 	}
@@ -190,7 +190,8 @@ func (c *command) Run(ctx context.Context, stage model.Stage) (model.Effect, err
 		return model.Effect{}, err
 	}
 	lastInputs, _ := splitState(stage.LastState)
-	isRepair := lastInputs == read.text() && !stage.Refreshed && len(absent) == 0 && read.files.listNewAttributes() == nil
+	isAsked := stage.Refreshed || c.isForced()
+	isRepair := lastInputs == read.text() && !isAsked && len(absent) == 0 && read.files.listNewAttributes() == nil
 	outputs, err := c.beginBuild(ctx, cmd.Dir, stage.LastState, isRepair)
 	if err != nil {
 		return model.Effect{}, err
@@ -223,7 +224,7 @@ func (c *command) Run(ctx context.Context, stage model.Stage) (model.Effect, err
 	effect.Unchanged = slices.Contains(c.unchanged, exit.Code)
 	if stage.RemembersState && len(c.inputs.patterns) > 0 {
 		c.recordInputs(ctx, who, cmd.Dir, &read, &effect)
-		outputs.record(&effect, stage.Refreshed)
+		outputs.record(&effect, isAsked)
 	}
 	if c.log != "true" {
 		effect.Output, effect.Truncated = "", false

@@ -13,7 +13,7 @@ This command also follows a failed opener, so it has to succeed if nothing is op
 		Example: "exec#maintenance-on",
 	}
 	onRequestProperty = model.Property{
-		Name: "on_request", Kind: model.Bool, Default: "false", Meaning: "run only if --only names it, or another such command that requires it",
+		Name: "on_request", Kind: model.Bool, Default: "false", Meaning: "run only if settle task or --only names it, or another such command that requires it",
 		More: `Tags and role instances never select it. It cannot subscribe, and only other such commands can require it.
 
 Its before on an ordinary resource only sets the order, for a run that selects both. If it fails there, that resource is skipped.`,

@@ -13,11 +13,12 @@ import (
 // variable stays in Facts.Unread, so the run keeps the claims, holds and refreshes of the resources that it cannot evaluate.
 
 // checkVariables refuses a run that needs a required variable without a value, with the errors that the loader has deferred.
-func checkVariables(l *scope.Project) {
+func checkVariables(l *scope.Project, selection model.Selection) {
 	if len(l.MissingVariables) == 0 {
 		return
 	}
-	checks := listPossibleChecks(l)
+	task := &scope.Run{Project: l, IsTask: true, Selection: selection}
+	checks := slices.DeleteFunc(slices.Clone(l.Whole.Checks), func(c model.Check) bool { return task.LeavesOut(&c) })
 	for _, v := range l.MissingVariables {
 		if v.IsNeeded(l.Manifest, checks) {
 			l.Report.Problems = append(l.Report.Problems, v.Problem)
@@ -39,17 +40,6 @@ func FindUnnamedTask(m *model.Manifest, name string) string {
 		}
 	}
 	return ""
-}
-
-// listPossibleChecks returns the health checks that settle task may run for the selected resources.
-func listPossibleChecks(l *scope.Project) []model.Check {
-	selected, mayAffect := l.Manifest.ListIDs(), (&scope.Run{Project: l}).MayAffectChecks()
-	return slices.DeleteFunc(slices.Clone(l.Whole.Checks), func(c model.Check) bool {
-		if len(c.Covers) == 0 {
-			return !mayAffect
-		}
-		return !slices.ContainsFunc(c.Covers, func(id string) bool { return selected[id] })
-	})
 }
 
 // listPossibleIDs returns the ids of the declared resources, and of the commands with stored inputs that a placeholder may

@@ -127,7 +127,7 @@ func (j *Request) Prepare(ctx context.Context, all []*scope.Project) {
 	for _, l := range all {
 		if l.Refused == nil {
 			j.checkPermission(l)
-			checkVariables(l)
+			checkVariables(l, j.Selection)
 			j.checkSavable(l)
 		}
 	}

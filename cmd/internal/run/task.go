@@ -55,6 +55,7 @@ func listMembers(m *model.Manifest, id string) (ids []string) {
 type turn struct {
 	name     string          // the id of the named command
 	manifest *model.Manifest // that command and its dependencies
+	members  []string        // see listMembers
 	isLast   bool
 }
 
@@ -64,6 +65,7 @@ func (r *run) takeTurns(ctx context.Context) {
 	for i, name := range r.Task.Names {
 		if i > 0 {
 			r.state.Memory = r.state.replay()
+			r.forgetFactsOf(ctx, name)
 			_ = r.scope.LoadAgain(ctx) // discards what types have cached; on error, the loaded manifest is kept
 		}
 		if !r.takeTurn(ctx, name, i == len(r.Task.Names)-1) {
@@ -85,10 +87,11 @@ func (r *run) takeTurns(ctx context.Context) {
 
 // takeTurn walks one name, and reports whether the next name may follow.
 func (r *run) takeTurn(ctx context.Context, name string, isLast bool) bool {
-	r.turn, r.done = &turn{name, model.Selection{Only: []string{name}}.Select(r.l.Whole), isLast}, nil
-	members := listMembers(r.turn.manifest, name)
+	m := model.Selection{Only: []string{name}}.Select(r.l.Whole)
+	r.turn = &turn{name: name, manifest: m, members: listMembers(m, name), isLast: isLast}
+	r.done = skipIfDisabled(m, name)
 	if r.Task.Force {
-		r.l.Forced = members
+		r.l.Forced = r.turn.members
 	}
 	r.walkPasses(ctx)
 	hasSucceeded := r.err == nil && ctx.Err() == nil
@@ -97,9 +100,42 @@ func (r *run) takeTurn(ctx context.Context, name string, isLast bool) bool {
 		hasSucceeded = hasSucceeded && !o.Blocks()
 	}
 	if hasSucceeded && r.Task.Postponed == nil {
-		r.show.Explain(r.explainIdle(members))
+		r.show.Explain(r.explainIdle())
 	}
 	return hasSucceeded
+}
+
+// skipIfDisabled returns results for the dependencies of a named command whose condition is false, so that they do not run.
+// For any other command it returns nil.
+func skipIfDisabled(m *model.Manifest, name string) map[string]model.Result {
+	if !slices.ContainsFunc(m.Resources, func(r model.Resource) bool { return r.ID() == name && r.IsDisabled() }) {
+		return nil
+	}
+	done := map[string]model.Result{}
+	for id := range m.ListIDs() {
+		done[id] = model.Result{ID: id, Status: model.Stable, Reason: "the condition of " + name + " is false"}
+	}
+	delete(done, name)
+	return done
+}
+
+// forgetFactsOf discards the values of the facts that a name and its dependencies use, so that its turn reads them again.
+// An earlier name may have changed them, as in `bump publish`. Only a load without the values shows which facts these are.
+func (r *run) forgetFactsOf(ctx context.Context, name string) {
+	if !r.l.Facts.HasRead() {
+		return
+	}
+	unread := r.l.Loaded.Reload(ctx, r.l.Facts.Without(func(string) bool { return true }))
+	if unread.Failure != nil {
+		return
+	}
+	var used []string
+	for _, resource := range (model.Selection{Only: []string{name}}).Select(unread.Whole).Resources {
+		if w, waits := resource.Spec.(*model.Waiting); waits {
+			used = append(used, w.Facts...)
+		}
+	}
+	r.l.Facts = r.l.Facts.Without(func(id string) bool { return slices.Contains(used, id) })
 }
 
 // mergeTurns returns the result of a resource for the report, given its results in the earlier turns and in the latest turn.
@@ -125,7 +161,7 @@ func joinDistinct(a, b []string) []string {
 }
 
 // skipRepeats wraps act so that a dependency without guards runs only in the first turn that needs it. Inside a pair it
-// runs in each turn, because the closer has run in between.
+// runs in each turn, because the closer has run in between. The commands of a named group count as named.
 func (r *run) skipRepeats(act engine.Act) engine.Act {
 	isInPair := map[string]bool{}
 	for n := range r.turn.manifest.Resources {
@@ -137,15 +173,15 @@ func (r *run) skipRepeats(act engine.Act) engine.Act {
 	}
 	return func(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {
 		isPlain := t.Resource.Spec.About().Unconditional && !isInPair[t.ID] && t.Ask.Refresh != model.Yes
-		if isPlain && t.ID != r.turn.name && r.turnResults[t.ID].Acted {
+		if isPlain && !slices.Contains(r.turn.members, t.ID) && r.turnResults[t.ID].Acted {
 			return model.Result{ID: t.ID, Status: model.Stable, Reason: "it has run for an earlier name"}, nil
 		}
 		return act(ctx, t)
 	}
 }
 
-// explainIdle returns why no command of the finished turn's name has run, or "". members is the result of listMembers.
-func (r *run) explainIdle(members []string) string {
+// explainIdle returns why no command of the finished turn's name has run, or "".
+func (r *run) explainIdle() string {
 	var named *model.Resource
 	reason, mayForce := "", false
 	for n := range r.turn.manifest.Resources {
@@ -153,7 +189,7 @@ func (r *run) explainIdle(members []string) string {
 		if command.ID() == r.turn.name {
 			named, reason = command, o.Reason
 		}
-		if !slices.Contains(members, o.ID) || command.Footprint.IsGroup {
+		if !slices.Contains(r.turn.members, o.ID) || command.Footprint.IsGroup {
 			continue
 		}
 		if o.Acted {
@@ -164,10 +200,10 @@ func (r *run) explainIdle(members []string) string {
 	if named == nil { // a fact has replaced it by several commands
 		return ""
 	}
-	if named.Footprint.IsGroup {
+	if named.Footprint.IsGroup && named.Off == "" {
 		reason = "no command of the group is due"
 	}
-	if mayForce {
+	if mayForce && named.Off == "" {
 		reason += "; --force runs it"
 	}
 	return named.Name + " did not run: " + reason

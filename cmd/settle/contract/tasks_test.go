@@ -42,7 +42,8 @@ END
 git add -A; ` + commitAll
 
 // TestTasksLoseNothing mixes settle task and settle apply with edits, failures and kills. A refresh or a cleanup must be
-// done or owed after each call, and a release that was rolled back must not be deployed again.
+// done or owed after each call. A release that breaks a working site must be rolled back by the next run that checks it, and
+// must not be deployed again.
 func TestTasksLoseNothing(t *testing.T) {
 	if _, err := exec.LookPath("git"); err != nil {
 		t.Skip(err)
@@ -79,7 +80,8 @@ func (h *buildHistory) callWithFault() {
 		call += " " + h.choose("lint", "config", "reload", "migrate", "deploy", "deploy", "all")
 	}
 	fault := h.choose("none", "fail", "kill") + "-" + h.choose("lint", "config", "reload", "down", "migrate", "up", "deploy")
-	h.mustRun(fmt.Sprintf("touch ../%[1]s; settle %[2]s || test $? = 1 -o $? = 137; rm ../%[1]s", fault, call))
+	h.mustRun(fmt.Sprintf("touch ../%[1]s; settle %[2]s >../out 2>&1 || test $? = 1 -o $? = 137; rm ../%[1]s; cat ../out", fault, call))
+	h.mustRun("! grep -q '1 check failed' ../out || grep -q good ../live")
 	h.mustRun(`settle owed >../owed
 		cmp -s ../config ../loaded || grep -q exec#reload ../owed
 		test ! -e ../maintenance || grep -q exec#up ../owed

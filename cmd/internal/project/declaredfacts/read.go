@@ -211,3 +211,21 @@ func listWaiting(m *model.Manifest) map[int]*model.Waiting {
 	}
 	return list
 }
+
+// HasRead reports whether this run has read a fact.
+func (f *Facts) HasRead() bool { return len(f.read) > 0 }
+
+// Without returns a copy of f that lacks the chosen facts among those that this run has read, so that they are read again.
+func (f *Facts) Without(isChosen func(id string) bool) Facts {
+	rest := *f
+	rest.Readings, rest.RequiredBy, rest.read = maps.Clone(f.Readings), maps.Clone(f.RequiredBy), nil
+	for _, fact := range f.read {
+		if !isChosen(fact.ID) {
+			rest.read = append(rest.read, fact)
+			continue
+		}
+		delete(rest.Readings, fact.ID)
+		maps.DeleteFunc(rest.RequiredBy, func(_, name string) bool { return name == fact.Name })
+	}
+	return rest
+}

@@ -116,7 +116,7 @@ func checkCounts(r *model.Report) (text string) {
 func describeAwaiting(r *model.Report) (text string) {
 	for i := range r.Checks {
 		if c := &r.Checks[i]; c.Awaits != nil {
-			text += ", " + escape.Text(c.ID+" proves nothing until "+model.ListPaths(c.Awaits)+" has run")
+			text += ", " + escape.Text(c.ID+" is not counted, because "+model.ListPaths(c.Awaits)+" has not run")
 		}
 	}
 	return text

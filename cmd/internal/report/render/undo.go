@@ -175,6 +175,8 @@ const taskHoldAdvice = "correct the manifest or a git-tracked input, and run the
 // adviseOnNewHold says how to end the hold that the report's rollback has created.
 func adviseOnNewHold(r *model.Report) string {
 	switch {
+	case r.IsTask && r.Undo.IsSticky:
+		return "the hold is sticky: run the task with the fix and --again"
 	case r.IsTask:
 		return taskHoldAdvice
 	case r.Undo.IsSticky:

@@ -30,7 +30,7 @@ type Run struct {
 
 	// Copied from the run.Request.
 	IsPlan            bool
-	IsTask            bool // the run is that of settle task
+	IsTask            bool // settle task has started the run
 	Selection         model.Selection
 	SkipGuards, Again bool
 	Strict            bool // a warning fails its resource

@@ -8,7 +8,7 @@ import (
 
 // SelectsCovered reports whether the run has every resource that a health check covers. Only then can the check's failure
 // roll the run back, because a part of a change may need the rest to work. With --only or tags, it is always false.
-// covers is the result of model.Check.ListUndone, where nil stands for the whole manifest.
+// It ignores groups. covers is the result of model.Check.ListUndone, where nil stands for the whole manifest.
 func (r *Run) SelectsCovered(covers []string) bool {
 	if !r.IsTask {
 		return r.Selection.SelectsAll()
@@ -23,12 +23,26 @@ func (r *Run) SelectsCovered(covers []string) bool {
 	})
 }
 
-// MayAffectChecks reports whether a selected resource may change what a health check tests, or after the last pass, has
+// LeavesOut reports whether the selection has nothing to do with a health check: it has none of the resources under
+// `covers`. settle task also leaves out a check without `covers` if no selected resource can affect it.
+func (r *Run) LeavesOut(c *model.Check) bool {
+	switch {
+	case r.Selection.SelectsAll(), c.CoversAll && len(c.Covers) == 0:
+		return false
+	case len(c.Covers) == 0:
+		return r.IsTask && !r.mayAffectChecks()
+	}
+	selected := r.Project.Manifest.ListIDs()
+	return !slices.ContainsFunc(c.Covers, func(id string) bool { return selected[id] })
+}
+
+// mayAffectChecks reports whether a selected resource may change what a health check tests, or after the last pass, has
 // acted. A command with `undo: skip` or `unchanged: true` does not count, because it states that there is nothing to roll back.
-func (r *Run) MayAffectChecks() bool {
+func (r *Run) mayAffectChecks() bool {
 	for n := range r.Project.Manifest.Resources {
 		resource := &r.Project.Manifest.Resources[n]
-		if resource.Footprint.SkipsUndo || resource.Footprint.IsGroup || resource.Spec.About().Check {
+		skipsUndo := resource.Footprint.SkipsUndo || resource.Pair != nil // see the property `closes`
+		if skipsUndo || resource.Footprint.IsGroup || resource.Spec.About().Check {
 			continue
 		}
 		if r.Walked.Results == nil || r.Walked.Results[n].Acted {

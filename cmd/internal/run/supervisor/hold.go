@@ -141,7 +141,7 @@ func (h *holdState) isNoted(id string, kind guessed.Removal) bool {
 
 // skip returns the reason why the hold blocks a resource or a removal, or "".
 func (h *holdState) skip(r *model.Resource) string {
-	if !h.isInForce && h.strict == nil {
+	if !h.isInForce && !h.isUnselected && h.strict == nil {
 		return ""
 	}
 	switch id := r.ID(); {
@@ -169,7 +169,7 @@ func (h *holdState) isHeld(r *model.Resource) bool {
 	if r.Removal {
 		return h.isRemovalHeld(r.ID())
 	}
-	return h.isInForce && h.stored.HasChange(r.ID())
+	return (h.isInForce || h.isUnselected) && h.stored.HasChange(r.ID()) // a fact that is read again may select more
 }
 
 func (h *holdState) noteSkipped(id string) {

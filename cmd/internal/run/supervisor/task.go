@@ -31,12 +31,15 @@ func (s *Supervisor) adviseCovers(answers []verdict.Answer) {
 	}
 }
 
-// leavesUnverified reports whether settle task has left out a health check that covers a change in the undo record. That
-// change is from an earlier run, such as a killed deployment, so a later run has to verify it.
-func (s *Supervisor) leavesUnverified(answers []verdict.Answer) bool {
-	return s.run.IsTask && slices.ContainsFunc(answers, func(a verdict.Answer) bool {
-		isLeftOut := !a.IsAsked && len(a.Covers) > 0 && !s.run.SelectsCovered(a.Covers)
-		return isLeftOut && s.run.Record().Concerns(undo.Order{Only: a.Covers, IsAutomatic: true})
+// leavesUnverified reports whether settle task continues the undo record of an earlier run, such as a killed deployment,
+// and has left out a health check for those changes. A later run then has to verify them against the same baseline.
+func (s *Supervisor) leavesUnverified() bool {
+	record := s.run.Record()
+	if !s.run.IsTask || record.Runs[0] == s.run.Report().Run {
+		return false
+	}
+	return slices.ContainsFunc(s.run.FindWhole().Checks, func(c model.Check) bool {
+		return s.run.LeavesOut(&c) && record.Concerns(undo.Order{Only: c.ListUndone(), IsAutomatic: true})
 	})
 }
 

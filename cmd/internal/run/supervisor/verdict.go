@@ -78,11 +78,11 @@ func (s *Supervisor) acceptOrUndo(ctx context.Context, answers []verdict.Answer)
 		s.run.Note(a.ID+" is worse, and causes no undo, because the run has changed nothing that it covers", "settle undo rolls the run back")
 	}
 	s.isVerificationDeferred = len(weighed[defersVerification]) > 0
-	outcome := undo.VerdictGiven
-	if len(postponed)+len(weighed[defersVerification]) > 0 || s.leavesUnverified(answers) {
+	outcome, isUnverified := undo.VerdictGiven, s.leavesUnverified()
+	if len(postponed)+len(weighed[defersVerification]) > 0 || isUnverified {
 		outcome = undo.VerdictPostponed
 	}
-	return s.run.Recorder.Seal(ctx, outcome, len(worse) == 0)
+	return s.run.Recorder.Seal(ctx, outcome, len(worse) == 0 && !isUnverified)
 }
 
 // hasUndoTrigger reports whether the manifest has something that can cause an automatic rollback: a health check, `access`,

@@ -84,18 +84,7 @@ func (j *Judge) runUntilFailure(ctx context.Context, queue []*Answer) {
 	}
 }
 
-// skips reports whether c is not run: while it depends on an unread fact, with --no-guards, or if none of the resources that
-// it covers is selected. settle task also leaves out a check without `covers` if no resource can have affected it.
+// skips reports whether c is not run: while it depends on an unread fact, with --no-guards, or if the selection leaves it out.
 func (j *Judge) skips(c model.Check) bool {
-	if c.Spec == nil || j.run.SkipGuards {
-		return true
-	}
-	if j.run.IsTask && len(c.Covers) == 0 {
-		return !j.run.MayAffectChecks()
-	}
-	if j.run.Selection.SelectsAll() || len(c.Covers) == 0 {
-		return false
-	}
-	selected := j.run.Project.Manifest.ListIDs()
-	return !slices.ContainsFunc(c.Covers, func(id string) bool { return selected[id] })
+	return c.Spec == nil || j.run.SkipGuards || j.run.LeavesOut(&c)
 }
