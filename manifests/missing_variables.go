@@ -94,7 +94,9 @@ func (l *loaded) takeMissingVariables() []MissingVariable {
 	for i, variable := range l.env.MissingVariables().Variables {
 		v := &list[i]
 		v.Problem = excerpts.Finish(model.Problems{v.Problem})[0]
-		l.facts = append(l.facts, model.Fact{ID: v.ids[0], Name: "var." + variable.Name, Err: errors.New(v.Problem.Advice.String())})
+		l.facts = append(l.facts, model.Fact{
+			ID: v.ids[0], Name: "var." + variable.Name, Err: errors.New(v.Problem.Advice.String()), IsVariable: true,
+		})
 	}
 	return list
 }

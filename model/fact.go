@@ -24,6 +24,7 @@ type Fact struct {
 	Err   error      // set if reading the fact failed
 
 	FollowsOpener bool // it depends on the opener of a CommandPair, also indirectly
+	IsVariable    bool // it stands for a required variable that has no value
 }
 
 // FactReader is the Spec of a fact or a health check.

@@ -469,6 +469,7 @@ type Stage struct {
 	RemembersState bool                       // a later run will read the effect's LastState
 	Approve        func(steps []string) error // to be called before SharedWork.Steps are taken; nil allows all
 	Watching       func()                     // to be called once, when only watching is left: others may run meanwhile; may be nil
+	InheritsStdin  bool                       // for Command.InheritsStdin of an exec's command
 
 	// CommandStarts is called by an exec before each attempt of its command, and returns
 	// the Command.RawOutput for that attempt. It may be nil.

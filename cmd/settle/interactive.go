@@ -75,8 +75,8 @@ func (l *lender) run(ctx context.Context, id string, cmd model.Command, returns 
 	return exit, err
 }
 
-// takeKeysBack ends the loan of the keys. If one was pressed, or assumesCtrlC is set, it interrupts the run and returns the
-// signal. It may be called again.
+// takeKeysBack makes settle handle Ctrl-C and Ctrl-\ again. If either was pressed, or assumesCtrlC is set, it interrupts the
+// run and returns the signal. It may be called again.
 func takeKeysBack(keys *signals.Keys, assumesCtrlC bool) *proc.Signalled {
 	by := &proc.Signalled{Signal: keys.TakeBack()}
 	if by.Signal == 0 && assumesCtrlC {

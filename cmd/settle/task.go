@@ -4,7 +4,9 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"os"
 	"slices"
+	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/cli/complete"
 	"github.com/settle-cm/settle/cmd/internal/exit"
@@ -14,6 +16,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/remote/operator"
 	"github.com/settle-cm/settle/cmd/internal/report/publish"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
+	"github.com/settle-cm/settle/cmd/internal/report/terminal"
 	"github.com/settle-cm/settle/cmd/internal/run"
 	"github.com/settle-cm/settle/cmd/internal/run/scope"
 	"github.com/settle-cm/settle/model"
@@ -78,6 +81,9 @@ func findManifest(file string) (string, error) {
 }
 
 func (c *taskCommand) run(a *app) []exit.Ending {
+	if at := slices.Index(a.args, "--"); at >= 0 && at < len(a.args)-1 { // kong has read these words as names
+		return a.printRefusal(exit.Refuse(exit.Usage, "settle task takes no arguments after --: pass a value with --var NAME=VALUE"))
+	}
 	path, err := findManifest(c.File)
 	if err != nil {
 		return a.printRefusal(&exit.Refusal{Code: exit.Denied, Err: err})
@@ -105,10 +111,11 @@ func (c *taskCommand) run(a *app) []exit.Ending {
 			return a.printRefusal(refused)
 		}
 		j.Selection.Only, j.Task = ids, run.NewTask(l.Whole, ids, c.Force)
+		j.Task.PassesStdin = !terminal.IsTerminal(os.Stdin)
 	}
 	all := []*scope.Project{l}
 	j.Prepare(ctx, all)
-	return a.startPostponed(ctx, j.Task, l, a.runManifests(ctx, j, all))
+	return a.startAfterLock(ctx, j.Task, l, a.runManifests(ctx, j, all))
 }
 
 // list prints the names and descriptions of the commands.
@@ -140,6 +147,9 @@ func findTasks(m *model.Manifest, names []string, path string) (ids []string, re
 		if id := cmp.Or(byName[name], run.FindUnnamedTask(m, name)); name != "" && id != "" {
 			ids = append(ids, id)
 			continue
+		}
+		if variable, _, hasValue := strings.Cut(name, "="); hasValue && variable != "" { // the value may be a secret
+			return nil, exit.Refuse(exit.Usage, "%s has no command %q: to set a variable, use --var %s=VALUE", path, variable+"=...", variable)
 		}
 		if meant := spelling.Suggest(name, known); meant != "" {
 			return nil, exit.Refuse(exit.Usage, "%s has no command %q; did you mean %q?", path, name, meant)

@@ -76,6 +76,8 @@ type Options struct {
 	TagOffset int
 	// Skips reports whether Act will skip a resource without a Check. No opener runs for it. It may be nil.
 	Skips func(*Task) bool
+	// IsFailFastImplied is set if the user has not chosen FailFast, so that no reason names that option.
+	IsFailFastImplied bool
 }
 
 // Run walks the plan and returns one result for each resource, in the order of

@@ -70,6 +70,8 @@ func (w *walk) explainNotReached(ctx context.Context) {
 		reason = "the run stopped: the plan no longer holds"
 	case ctx.Err() != nil:
 		reason = context.Cause(ctx).Error()
+	case w.opts.IsFailFastImplied:
+		reason = "the run stopped after a failure"
 	}
 	for n := range w.results {
 		if w.results[n].Status == model.NotReached {

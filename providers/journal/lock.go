@@ -18,10 +18,13 @@ type Held struct{ Holder }
 // Error returns the message.
 func (h *Held) Error() string {
 	var b strings.Builder
-	b.WriteString("another apply is running")
-	if h.Run == "" && h.PID != 0 {
-		b.Reset()
+	switch {
+	case h.Run == "" && h.PID != 0:
 		b.WriteString("another settle is changing the state")
+	case h.IsTask:
+		b.WriteString("a task is running")
+	default:
+		b.WriteString("another apply is running")
 	}
 	if h.PID != 0 {
 		fmt.Fprintf(&b, ": pid %d since %s", h.PID, h.Since.Format(time.RFC3339))

@@ -75,6 +75,9 @@ func (p *process) spawn(ctx context.Context, c *model.Command, program string) e
 	if err != nil {
 		return &StartError{"open " + os.DevNull + ": " + err.Error(), err}
 	}
+	if c.InheritsStdin {
+		read = syscall.Stdin
+	}
 	if c.Stdin != nil {
 		if read, p.stdin, err = newPipe(); err != nil {
 			p.stdin = -1

@@ -13,8 +13,8 @@ const keyScript = `trap 'exit 2' INT; trap 'exit 3' QUIT; read line; exit 0`
 // WatchKeys starts a shell in settle's process group. stop ends the shell, and returns the INT or QUIT that the group has
 // received meanwhile, or 0. Later calls of stop return the same.
 //
-// The terminal sends Ctrl-C to the whole group, but kill may send INT to settle alone, and Go does not show the sender. The
-// shell also has its signal when a command has ended of Ctrl-C, while settle's own copy may still be on its way.
+// The terminal sends Ctrl-C to the whole group, but kill may send INT to settle alone, and Go does not show the sender.
+// When Ctrl-C ends a command, the shell already has the signal, while settle may not have it yet.
 func WatchKeys() (stop func() syscall.Signal) {
 	none := func() syscall.Signal { return 0 }
 	read, write, err := newPipe()

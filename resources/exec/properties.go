@@ -91,7 +91,7 @@ A reference may be a pattern or an instance. pins changes no order: write requir
 	{Name: "group", Kind: model.Line, Default: "the user's group", Meaning: "run with this group", Example: "www-data"},
 	{Name: "umask", Kind: model.Line, Default: "settle's umask", Meaning: "umask of the command, in octal", Example: "\"0027\""},
 	{Name: "stdin", Kind: model.Text, Default: "/dev/null", Meaning: "text on standard input",
-		More:    `By default, standard input is empty.`,
+		More:    `By default, standard input is empty. A command that is named in settle task reads settle's standard input instead, unless that is a terminal.`,
 		Example: "yes"},
 	{Name: "ensure", Kind: model.Choice, Choices: []string{"present", "absent"}, Default: "present", Meaning: "accepted for CCM manifests, without effect", Example: "present"},
 }

@@ -196,7 +196,7 @@ func (c *command) Run(ctx context.Context, stage model.Stage) (model.Effect, err
 	if err != nil {
 		return model.Effect{}, err
 	}
-	cmd.Started = stage.Started
+	cmd.Started, cmd.InheritsStdin = stage.Started, stage.InheritsStdin
 	start := func(cmd model.Command) (model.Exit, error) {
 		c.connectOutput(&cmd, stage)
 		return c.startOwn(ctx, cmd)

@@ -12,14 +12,14 @@ import (
 // The last name of settle task may be a server or a shell, which would keep every other run out for hours. If it changes
 // nothing, the run only checks it, and the caller starts it after the lock is released.
 
-// Postponed is a command that starts after the run. Nothing records how it ends.
-type Postponed struct {
+// AfterLock is a command that starts after the run. Nothing records how it ends.
+type AfterLock struct {
 	ID    string
 	Start func(context.Context) model.Result
 }
 
-// postponeLast wraps act so that it stores the work of the last name in Task.Postponed, if that command needs no lock.
-func (r *run) postponeLast(act engine.Act) engine.Act {
+// leaveLastForAfterLock wraps act so that it stores the last name in Task.AfterLock, if that command needs no lock.
+func (r *run) leaveLastForAfterLock(act engine.Act) engine.Act {
 	if r.Terminal == nil || !r.turn.isLast {
 		return act
 	}
@@ -30,7 +30,7 @@ func (r *run) postponeLast(act engine.Act) engine.Act {
 		}
 		// With a tag of its own, Ctrl-C does not end a server that a dependency has started.
 		stage := model.Stage{ProcessTag: r.l.Report.Run + "/last"}
-		r.Task.Postponed = &Postponed{ID: t.ID, Start: func(ctx context.Context) model.Result { return rest(ctx, stage) }}
+		r.Task.AfterLock = &AfterLock{ID: t.ID, Start: func(ctx context.Context) model.Result { return rest(ctx, stage) }}
 		return model.Result{ID: t.ID, Status: model.Stable, Reason: "it starts after the run"}, nil
 	}
 }
@@ -46,12 +46,12 @@ func needsLock(m *model.Manifest, t *engine.Task) bool {
 	})
 }
 
-// omitPostponed removes the postponed command from the report, because it has no result yet. It keeps the row if the
+// omitAfterLock removes Task.AfterLock from the report, because that command has no result yet. It keeps the row if the
 // command has run for an earlier name too.
-func (r *run) omitPostponed() {
-	if r.Task == nil || r.Task.Postponed == nil || r.turnResults[r.Task.Postponed.ID].Acted {
+func (r *run) omitAfterLock() {
+	if r.Task == nil || r.Task.AfterLock == nil || r.turnResults[r.Task.AfterLock.ID].Acted {
 		return
 	}
 	report := &r.l.Report
-	report.Resources = slices.DeleteFunc(report.Resources, func(row model.ResourceReport) bool { return row.ID == r.Task.Postponed.ID })
+	report.Resources = slices.DeleteFunc(report.Resources, func(row model.ResourceReport) bool { return row.ID == r.Task.AfterLock.ID })
 }

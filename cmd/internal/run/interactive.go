@@ -8,8 +8,8 @@ import (
 	"github.com/settle-cm/settle/providers/journal"
 )
 
-// adviseUnchanged returns the end of the refusal for a taken lock, if an interactive command of the manifest holds the lock
-// and lacks `unchanged: true`. Otherwise it returns "". m may be nil.
+// adviseUnchanged returns the end of the refusal for a taken lock, if an interactive command of the manifest holds the lock.
+// Otherwise it returns "". m may be nil.
 func adviseUnchanged(m *model.Manifest, err error) string {
 	held, ok := errors.AsType[*journal.Held](err)
 	if !ok || m == nil {
@@ -20,7 +20,12 @@ func adviseUnchanged(m *model.Manifest, err error) string {
 		if !slices.Contains(held.Running, r.ID()) {
 			continue
 		}
-		if about := r.Spec.About(); about.Surroundings.IsInteractive && !about.Check && r.Pair == nil {
+		switch about := r.Spec.About(); {
+		case !about.Surroundings.IsInteractive || r.Pair != nil:
+		case about.Check:
+			return "\n" + r.ID() + " keeps the lock: only a server that settle task names directly and last starts after the lock; " +
+				"see settle help interactive"
+		default:
 			return "\n" + r.ID() + " is interactive: a server or shell that changes nothing may have unchanged: true, " +
 				"so that settle task runs it without the lock; a migration or deployment must not"
 		}

@@ -16,7 +16,7 @@ import (
 // history.
 func (j *Request) newLockHolder(ctx context.Context, l *scope.Project) journal.Holder {
 	h := state.DescribeProcess(l.Report.Run, l.Report.Started, j.Labels)
-	h.IsPartial = !j.Selection.SelectsAll()
+	h.IsPartial, h.IsTask = !j.Selection.SelectsAll(), j.Task != nil
 	if l.Guest != nil {
 		visitor := l.FindCheckout(ctx)
 		h.Commit, h.Operator = visitor.Commit, visitor.By

@@ -220,7 +220,7 @@ func (r *run) newEngineOptions(s *schedule.Schedule) engine.Options {
 	var watch engine.Watch
 	act, tagOffset := r.chooseAct(s), 0
 	if r.turn != nil {
-		watch, act, tagOffset = r.watchTurn(shown), r.postponeLast(r.skipRepeats(act)), r.usedTags
+		watch, act, tagOffset = r.watchTurn(shown), r.leaveLastForAfterLock(r.passStdin(r.skipRepeats(act))), r.usedTags
 	} else {
 		watch = r.show.Watch(shown, r.done)
 	}
@@ -229,7 +229,7 @@ func (r *run) newEngineOptions(s *schedule.Schedule) engine.Options {
 		TagOffset: tagOffset, Act: act, Jobs: parallelism(r.Request, s.Manifest), FailFast: s.Input.FailFast && r.Mode == mode.Apply,
 		SkipGuards: r.SkipGuards, Probe: r.AskHelpers, Journal: r.state, RemembersState: r.state.locked != nil,
 		Grace: r.Grace, Boot: proc.BootID(), FindStray: proc.FindStray, Watch: r.state.recordProgress(shown, watch), Now: time.Now,
-		HasTerminal: r.Terminal != nil && r.Mode == mode.Apply,
+		HasTerminal: r.Terminal != nil && r.Mode == mode.Apply, IsFailFastImplied: r.Task != nil,
 	}
 }
 
@@ -295,7 +295,7 @@ func (r *run) report(ctx context.Context) {
 	if r.state.locked != nil {
 		report.Backup, _ = backup.Measure(r.backupDir())
 	}
-	r.omitPostponed()
+	r.omitAfterLock()
 	report.Summary = model.Summarize(r.Mode == mode.Plan, report.Resources, 0)
 	report.Summary.SetOwed(r.state.owed())
 	report.MarkOwed(r.state.owed())

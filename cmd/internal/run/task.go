@@ -20,8 +20,10 @@ type Task struct {
 	Named []string // Names, and the members of the groups among them
 	Force bool
 
-	Postponed   *Postponed // set by the run if the last name has to start after the lock is released
-	IsAfterLock bool       // set by the caller when it starts Postponed
+	PassesStdin bool // the commands in Named inherit settle's standard input
+
+	AfterLock   *AfterLock // set by the run if the last name has to start after the lock is released
+	IsAfterLock bool       // set by the caller when it starts AfterLock
 }
 
 // NewTask returns the Task for the commands of m with these ids.
@@ -99,7 +101,7 @@ func (r *run) takeTurn(ctx context.Context, name string, isLast bool) bool {
 		r.turnResults[o.ID] = mergeTurns(r.turnResults[o.ID], o)
 		hasSucceeded = hasSucceeded && !o.Blocks()
 	}
-	if hasSucceeded && r.Task.Postponed == nil {
+	if hasSucceeded && r.Task.AfterLock == nil {
 		r.show.Explain(r.explainIdle())
 	}
 	return hasSucceeded

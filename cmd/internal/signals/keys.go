@@ -31,12 +31,14 @@ type Keys struct {
 	findKey   func() syscall.Signal // see proc.WatchKeys
 	delivered chan struct{}         // closed when settle has handled its own copy of a key's signal
 	deliver   func()
+	takeBack  func() syscall.Signal // calls release once
 }
 
 // LendKeys starts to leave the keys to a command. It needs an active Watch, and TakeBack has to follow.
 func (h *Handler) LendKeys() *Keys {
 	k := &Keys{handler: h, watch: h.current.Load(), delivered: make(chan struct{})}
 	k.deliver = sync.OnceFunc(func() { close(k.delivered) })
+	k.takeBack = sync.OnceValue(k.release)
 	claims.Lock()
 	defer claims.Unlock()
 	k.findKey, claims.keys = proc.WatchKeys(), k
@@ -57,8 +59,11 @@ func (k *Keys) catch(by os.Signal) bool {
 	return true
 }
 
-// TakeBack gives the keys back to settle, and returns the signal of the first key that was pressed, or 0.
-func (k *Keys) TakeBack() syscall.Signal {
+// TakeBack makes settle handle Ctrl-C and Ctrl-\ again, and returns the signal of the first key that was pressed, or 0.
+// Later calls only return the same signal.
+func (k *Keys) TakeBack() syscall.Signal { return k.takeBack() }
+
+func (k *Keys) release() syscall.Signal {
 	key := k.findKey()
 	if key != 0 {
 		select {

@@ -45,7 +45,9 @@ func TestExitCodeAfterTheLock(t *testing.T) {
 		t.Error("Ctrl-C has ended the server of a dependency")
 	}
 	d.runs("settle task repl")
-	d.sees("\nprompt")
+	if screen := d.sees("\nprompt"); strings.Contains(screen, "no resources") || strings.Contains(screen, "nothing changed") {
+		t.Errorf("a run without rows has a summary:\n%s", screen)
+	}
 	d.presses("C-c")
 	d.sees("exit=0")
 }

@@ -46,6 +46,18 @@ var taskRunnerHints = map[string]string{
 	"--watch": "settle does not watch files: let a file watcher start it",
 }
 
+const (
+	listTasksHint = "settle task without a name lists the commands"
+	planTaskHint  = "to see what would run, use settle plan --only NAME"
+)
+
+// taskHints has the suggestions of settle task for flags of task runners.
+var taskHints = map[string]string{
+	"--list": listTasksHint, "-l": listTasksHint,
+	"--dry-run": planTaskHint, "--dry": planTaskHint, "-n": planTaskHint,
+	"--watch": taskRunnerHints["--watch"],
+}
+
 // The messages of kong that are reworded. kong has no error types for them.
 var (
 	unknownMessage  = model.Pattern(`(?s)^(unknown flag|unexpected argument) (.*?)(, did you mean .*)?$`)
@@ -116,6 +128,9 @@ func explainUnknownWord(node *kong.Node, said, word, near string, extensions []s
 		replacement = "settle apply " + shelltext.Quote(word)
 	}
 	message := said + " " + word
+	if hint := taskHints[word]; hint != "" && node.Name == "task" {
+		return model.Advice{Message: message, Suggestion: hint}
+	}
 	if hint := taskRunnerHints[word]; hint != "" && FindFlag(node, "--refresh") != nil {
 		return model.Advice{Message: message, Suggestion: hint}
 	}

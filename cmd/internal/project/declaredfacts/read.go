@@ -153,7 +153,7 @@ func (f *Facts) SetUnread(m *model.Manifest, unread []model.Fact) (unreported []
 		if _, isRead := f.Readings[fact.ID]; isRead && fact.Err == nil {
 			fact.Err = errors.New(fact.Name + " has no value")
 		}
-		if fact.Err != nil && !strings.HasPrefix(fact.Name, "var.") { // a missing variable matters only to its users
+		if fact.Err != nil && !fact.IsVariable { // a missing variable matters only to its users
 			failed[fact.ID] = fact.Err
 		}
 	}

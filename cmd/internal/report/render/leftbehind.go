@@ -33,6 +33,9 @@ func leftBehindNotes(r *model.Report) (notes []model.Problem) {
 		}
 		byReason[key] = append(byReason[key], l)
 	}
+	if r.IsTask { // a task never prunes, so the next apply reports the orphans
+		reasons = nil
+	}
 	for _, key := range reasons {
 		list, reason := byReason[key], key.Kept
 		names := nameLeftBehind(list)

@@ -19,7 +19,7 @@ func summaryLine(r *model.Report) string {
 		return "valid: no resources"
 	case mode.Parse(r.Mode) == mode.Validate:
 		return "valid: " + model.CountNoun(r.Summary.Total, "resource")
-	case r.Summary.Total == 0 && r.Undo != nil:
+	case r.Summary.Total == 0 && (r.Undo != nil || r.IsTask):
 		return "nothing changed" + owedText(r) + checkCounts(r)
 	case r.Summary.Total == 0:
 		return "no resources" + owedText(r) + checkCounts(r)

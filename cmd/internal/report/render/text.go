@@ -86,6 +86,9 @@ func (t *textReport) results(r *model.Report) {
 	t.slowest(r)
 	t.failures(r)
 	t.undo(r)
+	if r.IsTask && r.Summary.Total == 0 && owedText(r)+checkCounts(r) == "" { // its only command starts after the lock
+		return
+	}
 	summary := summaryLine(r)
 	if t.Verbose && mode.Parse(r.Mode) == mode.Plan && len(r.Resources) > 0 {
 		t.legend()

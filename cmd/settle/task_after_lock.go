@@ -12,14 +12,14 @@ import (
 	"github.com/settle-cm/settle/providers/proc"
 )
 
-// startPostponed starts the command that the run has left for after the lock, if the run has succeeded. It returns endings,
+// startAfterLock starts the command that the run has left for after the lock, if the run has succeeded. It returns endings,
 // and one more if that command fails.
-func (a *app) startPostponed(ctx context.Context, task *run.Task, l *scope.Project, endings []exit.Ending) []exit.Ending {
-	if task.Postponed == nil || exit.Code(endings...) != exit.OK {
+func (a *app) startAfterLock(ctx context.Context, task *run.Task, l *scope.Project, endings []exit.Ending) []exit.Ending {
+	if task.AfterLock == nil || exit.Code(endings...) != exit.OK {
 		return endings
 	}
 	task.IsAfterLock = true
-	o := task.Postponed.Start(ctx)
+	o := task.AfterLock.Start(ctx)
 	for _, warning := range o.Warnings {
 		a.err.Warn(escape.Text(l.Redactor.Redact(o.ID + ": " + warning)))
 	}

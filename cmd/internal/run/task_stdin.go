@@ -1,0 +1,27 @@
+package run
+
+import (
+	"context"
+	"slices"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/engine"
+)
+
+// passStdin wraps act so that the named commands of settle task inherit settle's standard input. Dependencies and guards
+// do not inherit it, because they could consume the input before the named command starts.
+func (r *run) passStdin(act engine.Act) engine.Act {
+	if !r.Task.PassesStdin {
+		return act
+	}
+	return func(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {
+		o, rest := act(ctx, t)
+		if rest == nil || !slices.Contains(r.Task.Named, t.ID) {
+			return o, rest
+		}
+		return o, func(ctx context.Context, stage model.Stage) model.Result {
+			stage.InheritsStdin = true
+			return rest(ctx, stage)
+		}
+	}
+}
