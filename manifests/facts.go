@@ -89,12 +89,17 @@ func (l *loaded) markNeeded(requests map[int]string) []bool {
 			if on.Type != model.FactType {
 				continue
 			}
-			_, isRead := l.src.Readings[on.ID()]
-			isRequired := on.Keep && e.By <= model.BySubscribe && on.Instances == nil // needs the generated file, not the value
-			needed[e.On] = needed[e.On] || waitsFor(r, on) || (isRequired || declaresFileOf(r, on)) && !isRead
+			needed[e.On] = needed[e.On] || l.needsFact(r, e, on)
 		}
 	}
 	return needed
+}
+
+// needsFact reports whether r needs the unread fact that its dependency e leads to.
+func (l *loaded) needsFact(r *model.Resource, e model.Edge, fact *model.Resource) bool {
+	_, isRead := l.src.Readings[fact.ID()]
+	isRequired := fact.Keep && e.By <= model.BySubscribe && fact.Instances == nil // needs the generated file, not the value
+	return waitsFor(r, fact) || (isRequired || declaresFileOf(r, fact)) && !isRead
 }
 
 // declaresFileOf reports whether a resource declares the file that a fact generates.

@@ -49,7 +49,7 @@ func (a *app) hasTerminal(ci string) bool {
 func (l *lender) run(ctx context.Context, id string, cmd model.Command, returns []int) (model.Exit, error) {
 	a := l.app
 	keys := a.signals.LendKeys()
-	defer takeKeysBack(keys, false) // also if the command does not start, or settle ends it
+	defer func() { _ = takeKeysBack(keys, false) }() // also if the command does not start, or settle ends it
 	heading := "on the terminal"
 	if keys.FollowsCtrlC() && ctx.Err() == nil { // a closer, which may wait for its answer beyond the grace period
 		ctx = context.WithoutCancel(ctx)

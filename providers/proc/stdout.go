@@ -89,7 +89,7 @@ func readAvailable(fd *int, buf *[chunk]byte) []byte {
 		return buf[:0]
 	}
 	n, err := syscall.Read(*fd, buf[:])
-	if n <= 0 && err != syscall.EINTR && err != syscall.EAGAIN { //nolint:errorlint // syscall returns the bare number
+	if n <= 0 && err != syscall.EINTR && err != syscall.EAGAIN {
 		closePipe(fd)
 	}
 	return buf[:max(n, 0)]

@@ -118,8 +118,8 @@ func (p *Payload) noteHeld(found *inspection, pack *site.Pack) (notes model.Prob
 	for _, name := range slices.Sorted(maps.Keys(pack.Held)) {
 		fate := pack.Held[name]
 		at := slices.IndexFunc(readers, func(r reader) bool { return r.misses(name, fate) })
-		path := filepath.Join(p.site.Dir, name)
-		isProvided := at >= 0 && (found.IsGenerated(path) || slices.Contains(found.InputDirs, path))
+		file := filepath.Join(p.site.Dir, name)
+		isProvided := at >= 0 && (found.IsGenerated(file) || slices.Contains(found.InputDirs, file))
 		if at >= 0 && !isProvided && (fate != site.Key || !p.hasKeyBeside(name, pack)) {
 			missed[fate], by[fate] = append(missed[fate], name), readers[at].Resource
 		}

@@ -38,9 +38,9 @@ func (i *inspector) addInput(read model.ReadPath) {
 func (i *inspector) addInputDirectory(dir string, in *fileset.Input) {
 	i.InputDirs = append(i.InputDirs, dir)
 	_, dirFate := i.Find(dir)
-	visit := func(name string, entry fs.DirEntry, err error) error {
+	visit := func(name string, entry fs.DirEntry, _ error) error { // the host reports what is missing
 		switch {
-		case err != nil: // the host reports what is missing
+		case entry == nil:
 		case entry.IsDir():
 			if entry.Name() == ".git" || in.ExcludeInDir.Cover(elsewhere+filepath.Clean(name), true) {
 				return fs.SkipDir
