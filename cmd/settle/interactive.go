@@ -104,7 +104,7 @@ func (l *lender) chooseOutputs(id string) (stdout, stderr io.Writer) {
 		stderr = os.Stderr
 	}
 	switch task := l.request.Task; {
-	case l.stdout == nil, task != nil && !slices.Contains(task.Named, id):
+	case l.stdout == nil, task != nil && !task.IsNamed(id):
 		return stderr, stderr
 	case terminal.IsTerminal(os.Stdout):
 		return os.Stdout, stderr

@@ -15,7 +15,7 @@ func (a *app) directTaskOutput(o *publish.Options, task *run.Task) {
 		return
 	}
 	o.Task = &joblog.Passthrough{
-		Console: a.err, Stdout: a.out, IsOneFile: isSameFile(os.Stdout, os.Stderr), Named: task.Named,
+		Console: a.err, Stdout: a.out, IsOneFile: isSameFile(os.Stdout, os.Stderr), IsNamed: task.IsNamed,
 		Quiet: a.Quiet, StripColors: o.StripColors, Secrets: a.environSecrets,
 	}
 	o.Out, o.Color, o.Columns = a.err.Stream, a.err.Color, a.err.Columns

@@ -42,7 +42,7 @@ type Holder struct {
 	Admin   string            `json:"admin,omitempty"`   // the user behind sudo
 	Running []string          `json:"running,omitempty"` // ids of the resources that run
 	Labels  map[string]string `json:"labels,omitempty"`  // of the run
-	IsTask  bool              `json:"task,omitempty"`    // the run is that of settle task
+	IsTask  bool              `json:"task,omitempty"`    // settle task has started the run
 	model.RunOrigin
 }
 

@@ -23,7 +23,7 @@ func adviseUnchanged(m *model.Manifest, err error) string {
 		switch about := r.Spec.About(); {
 		case !about.Surroundings.IsInteractive || r.Pair != nil:
 		case about.Check:
-			return "\n" + r.ID() + " keeps the lock: only a server that settle task names directly and last starts after the lock; " +
+			return "\n" + r.ID() + " keeps the lock: only a server that settle task names directly and last, outside a closes pair, runs without it; " +
 				"see settle help interactive"
 		default:
 			return "\n" + r.ID() + " is interactive: a server or shell that changes nothing may have unchanged: true, " +

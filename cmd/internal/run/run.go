@@ -76,9 +76,10 @@ type run struct {
 	err        error          // the error that stopped the run
 
 	// These are for settle task.
-	turn        *turn                   // nil outside of a turn
-	turnResults map[string]model.Result // of the finished turns, by resource id
-	usedTags    int                     // see engine.Options.TagOffset
+	turn        *turn                        // nil outside of a turn
+	turnResults map[string]model.Result      // of the finished turns, by resource id
+	usedFacts   map[string]map[string]string // by resource id, then by fact id; see noteUsedFacts
+	usedTags    int                          // see engine.Options.TagOffset
 
 	isSameProject bool      // see identity.Admission
 	otherName     string    // see identity.Admission
@@ -196,7 +197,7 @@ func (r *run) walkPasses(ctx context.Context) {
 		whole := r.l.Whole
 		r.readFacts(ctx, s.ListReadyFacts())
 		if t := r.turn; t != nil {
-			t.manifest = r.l.Facts.Reselect(whole, t.manifest, r.l.Whole, model.Selection{Only: []string{t.name}}, nil)
+			r.selectForTurn(r.l.Facts.Reselect(whole, t.manifest, r.l.Whole, model.Selection{Only: []string{t.name}}, nil))
 		}
 	}
 }

@@ -17,7 +17,7 @@ import (
 // Task is the part of a Request that only settle task has.
 type Task struct {
 	Names []string // ids of the named commands, in the order of the command line
-	Named []string // Names, and the members of the groups among them
+	Named []string // Names, and the members of the groups among them; it grows if a fact adds members
 	Force bool
 
 	PassesStdin bool // the commands in Named inherit settle's standard input
@@ -35,7 +35,10 @@ func NewTask(m *model.Manifest, ids []string, force bool) *Task {
 	return t
 }
 
-// listMembers returns id and, for a group, the ids of the commands that it requires, including those of nested groups.
+// IsNamed reports whether id is in t.Named.
+func (t *Task) IsNamed(id string) bool { return slices.Contains(t.Named, id) }
+
+// listMembers returns id and, for a group, the ids of the resources that it requires, including those of nested groups.
 func listMembers(m *model.Manifest, id string) (ids []string) {
 	isMember := make([]bool, len(m.Resources))
 	for _, n := range slices.Backward(m.Order) {
@@ -45,7 +48,7 @@ func listMembers(m *model.Manifest, id string) (ids []string) {
 		}
 		ids = append(ids, r.ID())
 		for _, e := range r.Upstream {
-			if r.Footprint.IsGroup && e.By == model.ByRequire && m.Resources[e.On].Type == "exec" {
+			if r.Footprint.IsGroup && e.By == model.ByRequire {
 				isMember[e.On] = true
 			}
 		}
@@ -63,7 +66,7 @@ type turn struct {
 
 // takeTurns gives each name its turn, until one does not succeed. Afterwards r.results and r.last describe all turns.
 func (r *run) takeTurns(ctx context.Context) {
-	r.turnResults = map[string]model.Result{}
+	r.turnResults, r.usedFacts = map[string]model.Result{}, map[string]map[string]string{}
 	for i, name := range r.Task.Names {
 		if i > 0 {
 			r.state.Memory = r.state.replay()
@@ -90,11 +93,8 @@ func (r *run) takeTurns(ctx context.Context) {
 // takeTurn walks one name, and reports whether the next name may follow.
 func (r *run) takeTurn(ctx context.Context, name string, isLast bool) bool {
 	m := model.Selection{Only: []string{name}}.Select(r.l.Whole)
-	r.turn = &turn{name: name, manifest: m, members: listMembers(m, name), isLast: isLast}
-	r.done = skipIfDisabled(m, name)
-	if r.Task.Force {
-		r.l.Forced = r.turn.members
-	}
+	r.turn, r.done = &turn{name: name, isLast: isLast}, skipIfDisabled(m, name)
+	r.selectForTurn(m)
 	r.walkPasses(ctx)
 	hasSucceeded := r.err == nil && ctx.Err() == nil
 	for _, o := range r.results {
@@ -105,6 +105,16 @@ func (r *run) takeTurn(ctx context.Context, name string, isLast bool) bool {
 		r.show.Explain(r.explainIdle())
 	}
 	return hasSucceeded
+}
+
+// selectForTurn makes m the resources of the turn. It is called again after facts are read, which may add members to a group.
+func (r *run) selectForTurn(m *model.Manifest) {
+	t := r.turn
+	t.manifest, t.members = m, listMembers(m, t.name)
+	r.Task.Named = joinDistinct(r.Task.Named, t.members)
+	if r.Task.Force {
+		r.l.Forced = t.members
+	}
 }
 
 // skipIfDisabled returns results for the dependencies of a named command whose condition is false, so that they do not run.
@@ -119,25 +129,6 @@ func skipIfDisabled(m *model.Manifest, name string) map[string]model.Result {
 	}
 	delete(done, name)
 	return done
-}
-
-// forgetFactsOf discards the values of the facts that a name and its dependencies use, so that its turn reads them again.
-// An earlier name may have changed them, as in `bump publish`. Only a load without the values shows which facts these are.
-func (r *run) forgetFactsOf(ctx context.Context, name string) {
-	if !r.l.Facts.HasRead() {
-		return
-	}
-	unread := r.l.Loaded.Reload(ctx, r.l.Facts.Without(func(string) bool { return true }))
-	if unread.Failure != nil {
-		return
-	}
-	var used []string
-	for _, resource := range (model.Selection{Only: []string{name}}).Select(unread.Whole).Resources {
-		if w, waits := resource.Spec.(*model.Waiting); waits {
-			used = append(used, w.Facts...)
-		}
-	}
-	r.l.Facts = r.l.Facts.Without(func(id string) bool { return slices.Contains(used, id) })
 }
 
 // mergeTurns returns the result of a resource for the report, given its results in the earlier turns and in the latest turn.
@@ -163,7 +154,8 @@ func joinDistinct(a, b []string) []string {
 }
 
 // skipRepeats wraps act so that a dependency without guards runs only in the first turn that needs it. Inside a pair it
-// runs in each turn, because the closer has run in between. The commands of a named group count as named.
+// runs in each turn, because the closer has run in between. It also runs again if it uses a fact that has changed.
+// The commands of a named group count as named.
 func (r *run) skipRepeats(act engine.Act) engine.Act {
 	isInPair := map[string]bool{}
 	for n := range r.turn.manifest.Resources {
@@ -175,7 +167,8 @@ func (r *run) skipRepeats(act engine.Act) engine.Act {
 	}
 	return func(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {
 		isPlain := t.Resource.Spec.About().Unconditional && !isInPair[t.ID] && t.Ask.Refresh != model.Yes
-		if isPlain && !slices.Contains(r.turn.members, t.ID) && r.turnResults[t.ID].Acted {
+		hasRun := r.turnResults[t.ID].Acted && !r.hasNewFact(t.ID)
+		if isPlain && hasRun && !slices.Contains(r.turn.members, t.ID) {
 			return model.Result{ID: t.ID, Status: model.Stable, Reason: "it has run for an earlier name"}, nil
 		}
 		return act(ctx, t)
@@ -213,7 +206,8 @@ func (r *run) explainIdle() string {
 
 // isForceable reports whether only `inputs`, `creates` or `refreshonly` has kept a command from running.
 func isForceable(command *model.Resource, o *model.Result) bool {
-	return command.Pair == nil && !model.HasCause(o.Causes, model.CauseGuard) && !model.HasCause(o.Causes, model.CauseOff)
+	isPlain := command.Type == "exec" && command.Pair == nil
+	return isPlain && !model.HasCause(o.Causes, model.CauseGuard) && !model.HasCause(o.Causes, model.CauseOff)
 }
 
 // watchTurn returns the Watch for a pass of a turn. The display has the resources of all turns, so that its indexes and

@@ -2,7 +2,6 @@ package run
 
 import (
 	"context"
-	"slices"
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/engine"
@@ -16,7 +15,7 @@ func (r *run) passStdin(act engine.Act) engine.Act {
 	}
 	return func(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {
 		o, rest := act(ctx, t)
-		if rest == nil || !slices.Contains(r.Task.Named, t.ID) {
+		if rest == nil || !r.Task.IsNamed(t.ID) {
 			return o, rest
 		}
 		return o, func(ctx context.Context, stage model.Stage) model.Result {

@@ -1,7 +1,6 @@
 package joblog
 
 import (
-	"slices"
 	"sync"
 	"sync/atomic"
 
@@ -18,10 +17,10 @@ import (
 type Passthrough struct {
 	Console   *terminal.Console
 	Stdout    *terminal.Stream
-	IsOneFile bool     // Console and Stdout are the same terminal, file or pipe
-	Named     []string // ids of the commands that the user has named
+	IsOneFile bool                 // Console and Stdout are the same terminal, file or pipe
+	IsNamed   func(id string) bool // reports whether a command is named, or a member of a named group
 
-	Quiet       bool        // announce nothing, and show only the output of Named
+	Quiet       bool        // announce nothing, and show only the output of the named commands
 	StripColors bool        // remove the colours from lines with a prefix
 	Secrets     *redact.Set // as in Recorder
 
@@ -60,7 +59,7 @@ func (u *usage) share(other *usage) {
 // If Stdout has lost its reader, a named command gets SIGPIPE, as in a shell pipeline. With mustFinish, its output is dropped
 // instead.
 func (p *Passthrough) Start(id string, start model.CommandStart, mustFinish bool) func(chunk []byte, end bool) {
-	isNamed := slices.Contains(p.Named, id)
+	isNamed := p.IsNamed(id)
 	isShown := start.Output != model.OutputNever && (isNamed || !p.Quiet)
 	a := &shownAttempt{id: id, number: 1}
 	a.console.isUsed, a.stdout.isUsed = isShown || !p.Quiet, isShown && isNamed

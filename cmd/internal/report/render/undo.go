@@ -176,7 +176,7 @@ const taskHoldAdvice = "correct the manifest or a git-tracked input, and run the
 func adviseOnNewHold(r *model.Report) string {
 	switch {
 	case r.IsTask && r.Undo.IsSticky:
-		return "the hold is sticky: run the task with the fix and --again"
+		return "the hold is sticky: fix the cause, then run the task with --again"
 	case r.IsTask:
 		return taskHoldAdvice
 	case r.Undo.IsSticky:

@@ -23,8 +23,8 @@ func (r *Run) SelectsCovered(covers []string) bool {
 	})
 }
 
-// LeavesOut reports whether the selection has nothing to do with a health check: it has none of the resources under
-// `covers`. settle task also leaves out a check without `covers` if no selected resource can affect it.
+// LeavesOut reports whether a health check is skipped because no resource under its `covers` is selected.
+// settle task also leaves out a check without `covers` if no selected resource can affect it.
 func (r *Run) LeavesOut(c *model.Check) bool {
 	switch {
 	case r.Selection.SelectsAll(), c.CoversAll && len(c.Covers) == 0:

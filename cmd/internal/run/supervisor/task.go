@@ -31,6 +31,24 @@ func (s *Supervisor) adviseCovers(answers []verdict.Answer) {
 	}
 }
 
+// hasVerifiedTask reports whether a declared health check has passed for changes of settle task, and no check waits for a
+// refresh. The undo record then ends, even if it has a pending refresh or unverified changes of an earlier run. Otherwise
+// later tasks would continue the record, and a bad release would roll the good releases before it back too.
+func (s *Supervisor) hasVerifiedTask(answers []verdict.Answer) (isVerified bool) {
+	for i := 0; s.run.IsTask && i < len(answers); i++ {
+		a := &answers[i]
+		if a.IsSign || a.Status() != model.CheckPassed {
+			continue
+		}
+		if s.listAwaited(a) != nil {
+			return false
+		}
+		hasAllCovered := len(a.Covers) == 0 || s.run.SelectsCovered(a.Covers)
+		isVerified = isVerified || hasAllCovered && s.run.Record().Concerns(undo.Order{Only: a.ListUndone(), IsAutomatic: true})
+	}
+	return isVerified
+}
+
 // leavesUnverified reports whether settle task continues the undo record of an earlier run, such as a killed deployment,
 // and has left out a health check for those changes. A later run then has to verify them against the same baseline.
 func (s *Supervisor) leavesUnverified() bool {

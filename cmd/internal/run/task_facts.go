@@ -1,0 +1,49 @@
+package run
+
+import (
+	"context"
+	"slices"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// forgetFactsOf discards the values of the facts that a name and its dependencies use, so that its turn reads them again.
+// An earlier name may have changed them, as in `bump publish`. Only a load without the values shows which facts these are.
+func (r *run) forgetFactsOf(ctx context.Context, name string) {
+	if !r.l.Facts.HasRead() {
+		return
+	}
+	unread := r.l.Loaded.Reload(ctx, r.l.Facts.Without(func(string) bool { return true }))
+	if unread.Failure != nil {
+		return
+	}
+	var used []string
+	for _, resource := range (model.Selection{Only: []string{name}}).Select(unread.Whole).Resources {
+		if w, waits := resource.Spec.(*model.Waiting); waits {
+			used = append(used, w.Facts...)
+			r.noteUsedFacts(resource.ID(), w.Facts)
+		}
+	}
+	r.l.Facts = r.l.Facts.Without(func(id string) bool { return slices.Contains(used, id) })
+}
+
+// noteUsedFacts stores the present values of the facts that a resource uses, if it has run with them in an earlier turn.
+func (r *run) noteUsedFacts(id string, facts []string) {
+	if !r.turnResults[id].Acted || r.usedFacts[id] != nil {
+		return
+	}
+	r.usedFacts[id] = map[string]string{}
+	for _, fact := range facts {
+		r.usedFacts[id][fact] = r.l.Facts.Readings[fact].Text
+	}
+}
+
+// hasNewFact reports whether a resource uses a fact whose value has changed since noteUsedFacts.
+func (r *run) hasNewFact(id string) bool {
+	for fact, text := range r.usedFacts[id] {
+		if r.l.Facts.Readings[fact].Text != text {
+			return true
+		}
+	}
+	return false
+}
