@@ -23,8 +23,8 @@ func adviseUnchanged(m *model.Manifest, err error) string {
 		switch about := r.Spec.About(); {
 		case !about.Surroundings.IsInteractive || r.Pair != nil:
 		case about.Check:
-			return "\n" + r.ID() + " keeps the lock: only a server that settle task names directly and last, outside a closes pair, runs without it; " +
-				"see settle help interactive"
+			return "\n" + r.ID() + " keeps the lock: a server runs without the lock only if it is the last name given to settle task, " +
+				"and is not inside a closes pair; see settle help interactive"
 		default:
 			return "\n" + r.ID() + " is interactive: a server or shell that changes nothing may have unchanged: true, " +
 				"so that settle task runs it without the lock; a migration or deployment must not"

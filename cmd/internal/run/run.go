@@ -76,10 +76,11 @@ type run struct {
 	err        error          // the error that stopped the run
 
 	// These are for settle task.
-	turn        *turn                        // nil outside of a turn
-	turnResults map[string]model.Result      // of the finished turns, by resource id
-	usedFacts   map[string]map[string]string // by resource id, then by fact id; see noteUsedFacts
-	usedTags    int                          // see engine.Options.TagOffset
+	turn        *turn                               // nil outside of a turn
+	turnResults map[string]model.Result             // of the finished turns, by resource id
+	usedFacts   map[string][]string                 // ids of the facts that a resource uses, by its id; see forgetFactsOf
+	ranWith     map[string]map[string]model.Reading // the facts at the last run of a resource, by its id
+	usedTags    int                                 // see engine.Options.TagOffset
 
 	isSameProject bool      // see identity.Admission
 	otherName     string    // see identity.Admission

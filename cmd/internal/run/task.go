@@ -17,7 +17,7 @@ import (
 // Task is the part of a Request that only settle task has.
 type Task struct {
 	Names []string // ids of the named commands, in the order of the command line
-	Named []string // Names, and the members of the groups among them; it grows if a fact adds members
+	Named []string // Names, plus the members of each named group; it grows if `for_each` over a fact adds members
 	Force bool
 
 	PassesStdin bool // the commands in Named inherit settle's standard input
@@ -66,7 +66,7 @@ type turn struct {
 
 // takeTurns gives each name its turn, until one does not succeed. Afterwards r.results and r.last describe all turns.
 func (r *run) takeTurns(ctx context.Context) {
-	r.turnResults, r.usedFacts = map[string]model.Result{}, map[string]map[string]string{}
+	r.turnResults, r.usedFacts, r.ranWith = map[string]model.Result{}, map[string][]string{}, map[string]map[string]model.Reading{}
 	for i, name := range r.Task.Names {
 		if i > 0 {
 			r.state.Memory = r.state.replay()
@@ -97,7 +97,11 @@ func (r *run) takeTurn(ctx context.Context, name string, isLast bool) bool {
 	r.selectForTurn(m)
 	r.walkPasses(ctx)
 	hasSucceeded := r.err == nil && ctx.Err() == nil
+	readings := maps.Clone(r.l.Facts.Readings)
 	for _, o := range r.results {
+		if o.Acted {
+			r.ranWith[o.ID] = readings
+		}
 		r.turnResults[o.ID] = mergeTurns(r.turnResults[o.ID], o)
 		hasSucceeded = hasSucceeded && !o.Blocks()
 	}
@@ -167,7 +171,7 @@ func (r *run) skipRepeats(act engine.Act) engine.Act {
 	}
 	return func(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {
 		isPlain := t.Resource.Spec.About().Unconditional && !isInPair[t.ID] && t.Ask.Refresh != model.Yes
-		hasRun := r.turnResults[t.ID].Acted && !r.hasNewFact(t.ID)
+		hasRun := r.turnResults[t.ID].Acted && !r.usesChangedFact(t.ID)
 		if isPlain && hasRun && !slices.Contains(r.turn.members, t.ID) {
 			return model.Result{ID: t.ID, Status: model.Stable, Reason: "it has run for an earlier name"}, nil
 		}
@@ -206,8 +210,8 @@ func (r *run) explainIdle() string {
 
 // isForceable reports whether only `inputs`, `creates` or `refreshonly` has kept a command from running.
 func isForceable(command *model.Resource, o *model.Result) bool {
-	isPlain := command.Type == "exec" && command.Pair == nil
-	return isPlain && !model.HasCause(o.Causes, model.CauseGuard) && !model.HasCause(o.Causes, model.CauseOff)
+	isUnpairedExec := command.Type == "exec" && command.Pair == nil
+	return isUnpairedExec && !model.HasCause(o.Causes, model.CauseGuard) && !model.HasCause(o.Causes, model.CauseOff)
 }
 
 // watchTurn returns the Watch for a pass of a turn. The display has the resources of all turns, so that its indexes and

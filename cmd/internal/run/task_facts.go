@@ -21,29 +21,13 @@ func (r *run) forgetFactsOf(ctx context.Context, name string) {
 	for _, resource := range (model.Selection{Only: []string{name}}).Select(unread.Whole).Resources {
 		if w, waits := resource.Spec.(*model.Waiting); waits {
 			used = append(used, w.Facts...)
-			r.noteUsedFacts(resource.ID(), w.Facts)
+			r.usedFacts[resource.ID()] = w.Facts
 		}
 	}
 	r.l.Facts = r.l.Facts.Without(func(id string) bool { return slices.Contains(used, id) })
 }
 
-// noteUsedFacts stores the present values of the facts that a resource uses, if it has run with them in an earlier turn.
-func (r *run) noteUsedFacts(id string, facts []string) {
-	if !r.turnResults[id].Acted || r.usedFacts[id] != nil {
-		return
-	}
-	r.usedFacts[id] = map[string]string{}
-	for _, fact := range facts {
-		r.usedFacts[id][fact] = r.l.Facts.Readings[fact].Text
-	}
-}
-
-// hasNewFact reports whether a resource uses a fact whose value has changed since noteUsedFacts.
-func (r *run) hasNewFact(id string) bool {
-	for fact, text := range r.usedFacts[id] {
-		if r.l.Facts.Readings[fact].Text != text {
-			return true
-		}
-	}
-	return false
+// usesChangedFact reports whether a resource uses a fact whose value has changed since the resource last ran.
+func (r *run) usesChangedFact(id string) bool {
+	return slices.ContainsFunc(r.usedFacts[id], func(fact string) bool { return r.ranWith[id][fact].Text != r.l.Facts.Readings[fact].Text })
 }

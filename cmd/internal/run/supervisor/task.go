@@ -31,11 +31,14 @@ func (s *Supervisor) adviseCovers(answers []verdict.Answer) {
 	}
 }
 
-// hasVerifiedTask reports whether a declared health check has passed for changes of settle task, and no check waits for a
-// refresh. The undo record then ends, even if it has a pending refresh or unverified changes of an earlier run. Otherwise
-// later tasks would continue the record, and a bad release would roll the good releases before it back too.
+// hasVerifiedTask reports whether a declared health check has passed for the recorded changes, and no passed check depends
+// on a pending refresh. The caller then closes the undo record, although another refresh may be pending. If the record stayed
+// open, rolling back a later bad release would also undo the good releases before it.
 func (s *Supervisor) hasVerifiedTask(answers []verdict.Answer) (isVerified bool) {
-	for i := 0; s.run.IsTask && i < len(answers); i++ {
+	if !s.run.IsTask {
+		return false
+	}
+	for i := range answers {
 		a := &answers[i]
 		if a.IsSign || a.Status() != model.CheckPassed {
 			continue
@@ -43,7 +46,7 @@ func (s *Supervisor) hasVerifiedTask(answers []verdict.Answer) (isVerified bool)
 		if s.listAwaited(a) != nil {
 			return false
 		}
-		hasAllCovered := len(a.Covers) == 0 || s.run.SelectsCovered(a.Covers)
+		hasAllCovered := hasNoCovers(a) || s.mayRollBackFor(a)
 		isVerified = isVerified || hasAllCovered && s.run.Record().Concerns(undo.Order{Only: a.ListUndone(), IsAutomatic: true})
 	}
 	return isVerified
@@ -61,15 +64,22 @@ func (s *Supervisor) leavesUnverified() bool {
 	})
 }
 
-// listAwaited returns the unselected subscribers to which the resources that a covers owe a refresh, such as a reload.
+// listAwaited returns the subscribers, such as a reload, that are still owed a refresh by a resource that a covers. A
+// dependency of such a resource counts too, unless it has `undo: skip`, because a rollback for a would include it.
 func (s *Supervisor) listAwaited(a *verdict.Answer) (ids []string) {
 	if !s.run.IsTask || s.run.Journal == nil {
 		return nil
 	}
-	selected, memory := s.run.Project.Manifest.ListIDs(), s.run.Journal.Memory()
-	isByCovered := func(owed model.OwedRefresh) bool {
-		return !owed.IsCleanup && (slices.Contains(a.Covers, owed.By) || len(a.Covers) == 0 && selected[owed.By])
+	tested, memory := s.run.Project.Manifest, s.run.Journal.Memory()
+	if len(a.Covers) > 0 {
+		tested = model.Selection{Only: a.Covers}.Select(s.run.Project.Whole)
 	}
+	isTested := map[string]bool{}
+	for n := range tested.Resources {
+		r := &tested.Resources[n]
+		isTested[r.ID()] = !r.Footprint.SkipsUndo || slices.Contains(a.Covers, r.ID())
+	}
+	isByCovered := func(owed model.OwedRefresh) bool { return !owed.IsCleanup && isTested[owed.By] }
 	for n := range s.run.Project.Whole.Resources {
 		r := &s.run.Project.Whole.Resources[n]
 		if r.Off == "" && slices.ContainsFunc(memory.OwedTo(r), isByCovered) {

@@ -78,10 +78,10 @@ func (s *Supervisor) acceptOrUndo(ctx context.Context, answers []verdict.Answer)
 		s.run.Note(a.ID+" is worse, and causes no undo, because the run has changed nothing that it covers", "settle undo rolls the run back")
 	}
 	s.isVerificationDeferred = len(weighed[defersVerification]) > 0
-	if len(worse) == 0 && s.hasVerifiedTask(answers) {
-		return s.run.Recorder.Seal(ctx, undo.VerdictGiven, true)
-	}
 	outcome, isUnverified := undo.VerdictGiven, s.leavesUnverified()
+	if len(worse) == 0 && !isUnverified && s.hasVerifiedTask(answers) {
+		return s.run.Recorder.Seal(ctx, outcome, true)
+	}
 	if len(postponed)+len(weighed[defersVerification]) > 0 || isUnverified {
 		outcome = undo.VerdictPostponed
 	}
