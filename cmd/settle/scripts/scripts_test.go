@@ -25,8 +25,8 @@ import (
 
 const top = "../../.." // of the repository, seen from here
 
-// scriptLimit bounds one script: the longest take a few seconds on an idle machine.
-const scriptLimit = 4 * time.Minute
+// scriptLimit ends a script that hangs. Most take seconds, but ssh_large_file takes minutes with the race detector on a busy machine.
+const scriptLimit = 10 * time.Minute
 
 func TestMain(m *testing.M) { settletest.MainWithBoth(m) }
 
@@ -54,7 +54,7 @@ func TestScripts(t *testing.T) { runScripts(t, "script", scriptLimit) }
 func TestImportBesideAnsible(t *testing.T) {
 	tier.RequireLong(t, "it runs Ansible three times")
 	t.Parallel()
-	runScripts(t, "import", 5*scriptLimit)
+	runScripts(t, "import", 2*scriptLimit)
 }
 
 // runScripts runs the scripts in a folder of testdata.
