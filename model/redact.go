@@ -24,11 +24,7 @@ func (r *Report) Redact(redact func(string) string) {
 		r.Resources[i].Redact(redact)
 	}
 	for i := range r.Checks {
-		redactTexts(redact, &r.Checks[i].Reason)
-		r.Checks[i].Awaits = slices.Clone(r.Checks[i].Awaits)
-		for n := range r.Checks[i].Awaits {
-			redactTexts(redact, &r.Checks[i].Awaits[n])
-		}
+		redactTexts(redact, &r.Checks[i].Reason, &r.Checks[i].Awaits)
 	}
 	r.Access.Redact(redact)
 	r.Violations.Redact(redact)

@@ -115,8 +115,8 @@ func checkCounts(r *model.Report) (text string) {
 // describeAwaiting returns the part of the summary line for the health checks that wait for an owed refresh.
 func describeAwaiting(r *model.Report) (text string) {
 	for i := range r.Checks {
-		if c := &r.Checks[i]; c.Awaits != nil {
-			text += ", " + escape.Text(c.ID+" is not counted, because "+model.ListPaths(c.Awaits)+" has not run")
+		if c := &r.Checks[i]; c.Awaits != "" {
+			text += ", " + escape.Text(c.ID+" is not counted, because "+c.Awaits+" has not run")
 		}
 	}
 	return text

@@ -55,8 +55,8 @@ func (s *Supervisor) reportCheck(a verdict.Answer) {
 	case model.CheckUnasked:
 	}
 	if c.Status == model.CheckPassed {
-		if c.Awaits = s.listAwaited(&a); c.Awaits != nil {
-			c.Status, c.Reason = model.CheckUnasked, "it may have tested the previous release, because "+model.ListPaths(c.Awaits)+" has not run"
+		if c.Awaits = strings.Join(s.listAwaited(&a), ", "); c.Awaits != "" {
+			c.Status, c.Reason = model.CheckUnasked, "it may have tested the previous release, because "+c.Awaits+" has not run"
 		}
 	}
 	c.IsEdited = s.judge.IsEdited(a.ID)

@@ -78,14 +78,20 @@ func (s *Supervisor) acceptOrUndo(ctx context.Context, answers []verdict.Answer)
 		s.run.Note(a.ID+" is worse, and causes no undo, because the run has changed nothing that it covers", "settle undo rolls the run back")
 	}
 	s.isVerificationDeferred = len(weighed[defersVerification]) > 0
+	return s.seal(ctx, answers, len(worse) > 0, len(postponed) > 0)
+}
+
+// seal ends the undo record of a run that is not rolled back, or leaves it open for a later run to verify.
+func (s *Supervisor) seal(ctx context.Context, answers []verdict.Answer, isWorse, owesRefresh bool) error {
 	outcome, isUnverified := undo.VerdictGiven, s.leavesUnverified()
-	if len(worse) == 0 && !isUnverified && s.hasVerifiedTask(answers) {
+	dropsBaseline := !isWorse && !isUnverified
+	if dropsBaseline && s.hasVerifiedTask(answers) {
 		return s.run.Recorder.Seal(ctx, outcome, true)
 	}
-	if len(postponed)+len(weighed[defersVerification]) > 0 || isUnverified {
+	if owesRefresh || s.isVerificationDeferred || isUnverified {
 		outcome = undo.VerdictPostponed
 	}
-	return s.run.Recorder.Seal(ctx, outcome, len(worse) == 0 && !isUnverified)
+	return s.run.Recorder.Seal(ctx, outcome, dropsBaseline)
 }
 
 // hasUndoTrigger reports whether the manifest has something that can cause an automatic rollback: a health check, `access`,
