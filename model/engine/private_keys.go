@@ -15,7 +15,7 @@ var (
 	keyData   = model.Pattern(`^[-+ ]\s*[A-Za-z0-9+/=]+\s*$`)
 	keyFiller = model.Pattern(`^[-+ ]\s*(\*\*\*|(Proc-Type|DEK-Info|Version|Comment): .*)?\s*$|^\\ `)
 	// inlineKey matches a key within one line: PEM in a JSON string, and the keys of age and WireGuard. The group stays visible.
-	inlineKey = model.Pattern(`(PRIVATE KEY-----|AGE-SECRET-KEY-|(?:Private|Preshared)Key *= *)(?:\\[rn]| )*[A-Za-z0-9+/=]{40}[A-Za-z0-9+/=\\ ]*`)
+	inlineKey = model.Pattern(`(PRIVATE KEY-----|AGE-SECRET-KEY-(?:PQ-)?|(?:Private|Preshared)Key *= *)(?:\\[rn]| )*[A-Za-z0-9+/=]{40}[A-Za-z0-9+/=\\ ]*`)
 	// seedLine matches a diff line with an ed25519 seed as Choria stores it.
 	seedLine = model.Pattern(`^[-+ ][0-9a-fA-F]{64}\s*$`)
 )

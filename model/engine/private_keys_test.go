@@ -16,6 +16,7 @@ func TestHidePrivateKeys(t *testing.T) {
 		{"the end of a key as context", "@@ -9 +9 @@| DATA| aa==| END|+port: 1", "@@ -9 +9 @@| ***| ***| END|+port: 1"},
 		{"a certificate after the key", "+BEGIN|+DATA|+END|+certificate:|+DATA", "+BEGIN|+***|+END|+certificate:|+DATA"},
 		{"a key in JSON", `+"key": "BEGIN\nDATA\naa==\nEND\n",`, `+"key": "BEGIN***END\n",`},
+		{"a post-quantum age key", "+AGE-SECRET-KEY-PQ-HEX", "+AGE-SECRET-KEY-PQ-***"},
 		{"age and WireGuard", "+AGE-SECRET-KEY-HEX|+PrivateKey = DATA|+PublicKey = DATA", "+AGE-SECRET-KEY-***|+PrivateKey = ***|+PublicKey = DATA"},
 		{"a preshared key", "-PresharedKey=DATA", "-PresharedKey=***"},
 		{"a script", "+if grep BEGIN a|+then|+exit 1", "+if grep BEGIN a|+then|+exit 1"},
