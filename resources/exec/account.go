@@ -72,13 +72,10 @@ func (c *command) requireRoot() error {
 }
 
 // currentAccount returns the account that runs settle, by uid, because HOME and USER
-// may be unset.
+// may be unset. It must not run getent, because building the environment of getent calls it.
 func currentAccount() account {
 	if u, err := user.Current(); err == nil {
 		return account{name: u.Username, home: u.HomeDir}
-	}
-	if login, err := accounts.FindLogin(strconv.Itoa(os.Geteuid())); err == nil {
-		return account{name: login.Name, home: login.Home}
 	}
 	return account{name: strconv.Itoa(os.Geteuid()), home: "/"}
 }
