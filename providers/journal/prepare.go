@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"syscall"
 
 	"github.com/settle-cm/settle/model/shelltext"
@@ -100,7 +101,7 @@ func (s Store) checkEntries(shared bool) error {
 		case r.isDir:
 			err = s.checkTrust(path, false)
 		case info.Mode().IsRegular():
-			err = checkOwn(path, info)
+			err = s.checkOwn(path, info)
 		}
 		if err != nil {
 			return err
@@ -149,19 +150,37 @@ func (s Store) checkTrust(dir string, link bool) error {
 	case !info.IsDir():
 		return s.explain("use state directory", dir, syscall.ENOTDIR)
 	}
-	return checkOwn(dir, info)
+	return s.checkOwn(dir, info)
 }
 
 // checkOwn refuses a file or directory of another user, or one that others may write.
-func checkOwn(path string, info fs.FileInfo) error {
+func (s Store) checkOwn(path string, info fs.FileInfo) error {
 	switch uid, known := ownerOf(info); {
 	case known && uid != os.Geteuid():
 		return &Error{Message: fmt.Sprintf("cannot use state directory: %s is owned by %s, and this is %s; if the state is yours, as from a CI cache, change the owner of the whole directory (chown -R); otherwise name another directory with --state-dir",
 			path, userName(uid), userName(os.Geteuid()))}
 	case known && (info.Mode()&0o002 != 0 || info.Mode()&0o020 != 0 && !hasPrivateGroup(path, info)):
-		return &Error{Message: fmt.Sprintf("cannot use state directory: others may write to %s; look at what is in it, then run chmod go-w %s%s", path, shelltext.Quote(path), adviceStateDir)}
+		return &Error{Message: fmt.Sprintf("cannot use state directory: others may write to %s; look at what is in it, then run %s%s", path, s.suggestChmod(path), adviceStateDir)}
 	}
 	return nil
+}
+
+// suggestChmod returns the command that takes the write permission for path from others. A CI cache or Kubernetes' fsGroup
+// changes every file, so the command is recursive, unless the state directory also has files that are not settle's.
+func (s Store) suggestChmod(path string) string {
+	entries, _ := os.ReadDir(s.Dir) // the advice for an unreadable directory is not recursive
+	isForeign := func(e fs.DirEntry) bool {
+		has := func(entry Entry) bool {
+			_, err := os.Lstat(locateIn(s.Dir, e.Name(), entry))
+			return err == nil
+		}
+		isShared := IsOwn(e.Name()) || e.Name() == ".gitignore" || e.Name() == "lost+found"
+		return !isShared && !slices.ContainsFunc([]Entry{holderFile, journalFile, pauseOfOne, refusedDir}, has)
+	}
+	if len(entries) == 0 || slices.ContainsFunc(entries, isForeign) {
+		return "chmod go-w " + shelltext.Quote(path)
+	}
+	return "chmod -R go-w " + shelltext.Quote(s.Dir)
 }
 
 // makeDir creates one directory with mode 0700 whatever the umask, and syncs its

@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"syscall"
 	"time"
 
 	"github.com/settle-cm/settle/providers/replace"
@@ -109,7 +110,7 @@ func (j *Journal) Rename(identity string) error {
 	if err := to.makeRoom(from); err != nil {
 		return to.explain("rename state", to.Path(), err)
 	}
-	if err := from.moveTo(to.Path(), identity); err != nil {
+	if err := j.moveTo(to.Path(), identity); err != nil {
 		return err
 	}
 	j.store = to
@@ -133,15 +134,21 @@ func (s Store) makeRoom(coming Store) error {
 // Retire archives a state whose objects were adopted by the manifest identity. The directory is moved next to the rename
 // marker, with the run id as a suffix.
 func (j *Journal) Retire(identity, run string) error {
+	j.mu.Lock()
+	defer j.mu.Unlock()
 	if err := j.store.markRenamed(identity); err != nil {
 		return err
 	}
-	return j.store.moveTo(j.store.markerFile()+"."+run, identity)
+	return j.moveTo(j.store.markerFile()+"."+run, identity)
 }
 
 // moveTo moves the state directory of a renamed manifest to path.
-func (s Store) moveTo(path, identity string) error {
+func (j *Journal) moveTo(path, identity string) error {
+	s := j.store
 	err := os.Rename(s.Path(), path)
+	if errors.Is(err, syscall.EXDEV) {
+		err = j.moveByLinks(path)
+	}
 	if err == nil {
 		err = replace.SyncDir(s.Dir)
 	}
