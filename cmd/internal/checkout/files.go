@@ -1,8 +1,8 @@
 package checkout
 
 import (
+	"cmp"
 	"context"
-	"errors"
 	"maps"
 	"os"
 	"path/filepath"
@@ -17,9 +17,11 @@ import (
 type file struct {
 	name        string // relative to the top of the checkout
 	isSubmodule bool
+	isClone     bool // an untracked directory with a repository of its own
 
 	committed          string // in HEAD
 	tracked, untracked string // in the work tree; at most one is set
+	unrecorded         string // the commit of a submodule, if the index has another
 }
 
 // fileSet has files by name.
@@ -34,12 +36,12 @@ func (s fileSet) add(name string) *file {
 
 // listFiles returns the files of the checkout at top that match one of the patterns and are not ignored, sorted by name.
 // It reads only modified and untracked files, because git has the ids of the others.
-func listFiles(ctx context.Context, top string, patterns []inputPattern) ([]*file, error) {
-	repository, all := git.In(top), fileSet{}
+func listFiles(ctx context.Context, repository git.Repository, top string, patterns []inputPattern) ([]*file, error) {
+	all := fileSet{}
 	var err error
 	list := func(args ...string) []string {
 		out, failure := repository.Run(ctx, args...)
-		err = errors.Join(err, failure)
+		err = cmp.Or(err, failure)
 		return strings.FieldsFunc(string(out), func(r rune) bool { return r == 0 })
 	}
 	for _, line := range list("ls-tree", "-r", "-z", "HEAD") { // MODE TYPE ID<tab>NAME
@@ -55,7 +57,9 @@ func listFiles(ctx context.Context, top string, patterns []inputPattern) ([]*fil
 	}
 	var edited []*file
 	for _, name := range list("ls-files", "-z", "--modified", "--others", "--exclude-standard") {
-		edited = append(edited, all.add(name))
+		f := all.add(strings.TrimSuffix(name, "/"))
+		f.isClone = f.name != name
+		edited = append(edited, f)
 	}
 	if err != nil {
 		return nil, err
@@ -65,7 +69,7 @@ func listFiles(ctx context.Context, top string, patterns []inputPattern) ([]*fil
 	}
 	files := slices.DeleteFunc(slices.Collect(maps.Values(all)), isUnmatched)
 	slices.SortFunc(files, func(a, b *file) int { return strings.Compare(a.name, b.name) })
-	return files, hashEdited(ctx, top, slices.DeleteFunc(edited, isUnmatched))
+	return files, hashEdited(ctx, repository, top, slices.DeleteFunc(edited, isUnmatched))
 }
 
 // gitQuoting escapes a file name for use between double quotes in git's input.
@@ -73,7 +77,7 @@ var gitQuoting = strings.NewReplacer(`\`, `\\`, `"`, `\"`, "\n", `\n`, "\r", `\r
 
 // hashEdited sets the ids of modified, deleted and untracked files from the work tree. git computes them, because it may
 // convert a file first, as for line endings or LFS.
-func hashEdited(ctx context.Context, top string, edited []*file) error {
+func hashEdited(ctx context.Context, repository git.Repository, top string, edited []*file) error {
 	var names strings.Builder
 	var ids []*string
 	for _, f := range edited {
@@ -87,12 +91,17 @@ func hashEdited(ctx context.Context, top string, edited []*file) error {
 		case info.Mode().IsRegular():
 			names.WriteString(`"` + gitQuoting.Replace(f.name) + "\"\n")
 			ids = append(ids, id)
+		case f.isSubmodule:
+			head, _ := git.In(filepath.Join(top, f.name)).Run(ctx, "rev-parse", "--verify", "--quiet", "HEAD") // empty on error
+			if commit := strings.TrimSpace(string(head)); commit != f.tracked {
+				f.unrecorded = commit
+			}
 		}
 	}
 	if len(ids) == 0 {
 		return nil
 	}
-	out, err := git.In(top).RunWithInput(ctx, names.String(), "hash-object", "--stdin-paths")
+	out, err := repository.RunWithInput(ctx, names.String(), "hash-object", "--stdin-paths")
 	lines := strings.Fields(string(out))
 	for i := range min(len(ids), len(lines)) {
 		*ids[i] = lines[i]

@@ -23,6 +23,10 @@ type InputSums struct {
 	Committed string `json:"committed"` // the files in HEAD
 	Tracked   string `json:"tracked"`   // the tracked files, with their uncommitted edits
 	Present   string `json:"present"`   // like Tracked, plus the untracked files that git does not ignore
+	// CheckedOut is what Present will be once the current commits of the submodules are recorded.
+	CheckedOut string `json:"checked_out"`
+
+	Gap Gap `json:"gap,omitzero"` // why the digests miss some files; if they miss all, the digests are empty
 }
 
 // ListInputs returns the paths and patterns under `inputs` of r, each with its exclusions. They are relative to the
@@ -52,26 +56,42 @@ func nameInput(m *model.Manifest, read model.ReadPath) (pattern, name string) {
 	return pattern, strings.Join(words, " ")
 }
 
-// SumInputs returns the digests for each result of ListInputs that is inside the checkout. dir is the directory of m on
-// this machine. SumInputs returns nil if git cannot read a checkout there.
+// SumInputs returns an entry for each result of ListInputs that is inside the checkout, or has a Gap. dir is the directory of m
+// on this machine. SumInputs returns nil if there is no checkout, or if it has no commit yet.
 func SumInputs(ctx context.Context, m *model.Manifest, dir string) map[string]InputSums {
-	top := git.FindTop(dir)
+	top, repository := git.FindWorkTree(ctx, dir)
 	if top == "" {
 		return nil
 	}
 	patterns := locateInputs(m, dir, top)
-	if len(patterns) == 0 {
-		return nil
+	gaps := newGapFinder(m, top)
+	var files []*file
+	if inside := slices.DeleteFunc(slices.Collect(maps.Values(patterns)), inputPattern.isOutside); len(inside) > 0 {
+		var err error
+		if files, err = listFiles(ctx, repository, top, inside); err != nil && hasNoCommit(ctx, repository) {
+			return nil
+		}
+		gaps.failure = err
 	}
-	files, err := listFiles(ctx, top, slices.Collect(maps.Values(patterns)))
-	if err != nil {
-		return nil
+	all := map[string]InputSums{}
+	for written, p := range patterns {
+		var sums InputSums
+		var matched []*file
+		if gaps.failure == nil && !p.isOutside() {
+			matched = slices.DeleteFunc(slices.Clone(files), func(f *file) bool { return !p.matches(f) })
+			sums = sumFiles(matched)
+		}
+		if sums.Gap = gaps.find(p, matched); sums != (InputSums{}) {
+			all[written] = sums
+		}
 	}
-	sums := map[string]InputSums{}
-	for written, pattern := range patterns {
-		sums[written] = sumFiles(files, pattern)
-	}
-	return sums
+	return all
+}
+
+// hasNoCommit reports whether git can read the repository, and finds no commit in it.
+func hasNoCommit(ctx context.Context, repository git.Repository) bool {
+	out, err := repository.Run(ctx, "rev-list", "--max-count=1", "--all")
+	return err == nil && len(out) == 0
 }
 
 // inputPattern is a path or pattern under `inputs`. base is its part without wildcards, relative to the top of the
@@ -84,7 +104,9 @@ type inputPattern struct {
 	isEnabled    bool             // the command of input
 }
 
-// locateInputs maps the results of ListInputs to their places in the checkout at top. It resolves symlinks before the
+func (p inputPattern) isOutside() bool { return !filepath.IsLocal(p.base) }
+
+// locateInputs maps the results of ListInputs to their places relative to the checkout at top. It resolves symlinks before the
 // first wildcard, as reading the inputs does.
 func locateInputs(m *model.Manifest, dir, top string) map[string]inputPattern {
 	patterns := map[string]inputPattern{}
@@ -100,7 +122,7 @@ func locateInputs(m *model.Manifest, dir, top string) map[string]inputPattern {
 				base, _ = path.Split(written[:at])
 				rest = written[len(base):]
 			}
-			if inside, err := filepath.Rel(top, git.Resolve(filepath.Join(dir, base))); err == nil && filepath.IsLocal(inside) {
+			if inside, err := filepath.Rel(top, git.Resolve(filepath.Join(dir, base))); err == nil {
 				p := inputPattern{base: inside, rest: rest, declaredBase: filepath.Join(m.Dir, base), input: read.Input}
 				p.isEnabled = m.Resources[n].Off == ""
 				if isKnown && rest == "" && known.isEnabled {
@@ -113,9 +135,10 @@ func locateInputs(m *model.Manifest, dir, top string) map[string]inputPattern {
 	return patterns
 }
 
-// matches reports whether p matches the file or, for a submodule, may match a file in it.
+// matches reports whether p matches the file or, for a submodule or a clone, may match a file in it.
 func (p inputPattern) matches(f *file) bool {
-	if f.isSubmodule && strings.HasPrefix(p.base+"/", f.name+"/") {
+	isDir := f.isSubmodule || f.isClone
+	if isDir && strings.HasPrefix(p.base+"/", f.name+"/") {
 		return true
 	}
 	if p.rest == "" && f.name == p.base {
@@ -126,7 +149,7 @@ func (p inputPattern) matches(f *file) bool {
 		return false
 	}
 	isNamed := p.rest == "" || strings.HasPrefix(below+"/", p.rest+"/") // app/[slug] may stand for itself
-	if !isNamed && (!inputs.Match(p.rest, below, f.isSubmodule) || p.skipsHidden(below)) {
+	if !isNamed && (!inputs.Match(p.rest, below, isDir) || p.skipsHidden(below)) {
 		return false
 	}
 	isSource := func(in *fileset.Input) bool { return in.IsSource(path.Join(p.declaredBase, below)) }
@@ -144,8 +167,7 @@ func (p inputPattern) skipsHidden(name string) bool {
 	return false
 }
 
-func sumFiles(files []*file, p inputPattern) InputSums {
-	files = slices.DeleteFunc(slices.Clone(files), func(f *file) bool { return !p.matches(f) })
+func sumFiles(files []*file) InputSums {
 	sum := func(getID func(*file) string) string {
 		h := sha256.New()
 		for _, f := range files {
@@ -156,8 +178,9 @@ func sumFiles(files []*file, p inputPattern) InputSums {
 		return fmt.Sprintf("%x", h.Sum(nil))
 	}
 	return InputSums{
-		Committed: sum(func(f *file) string { return f.committed }),
-		Tracked:   sum(func(f *file) string { return f.tracked }),
-		Present:   sum(func(f *file) string { return cmp.Or(f.tracked, f.untracked) }),
+		Committed:  sum(func(f *file) string { return f.committed }),
+		Tracked:    sum(func(f *file) string { return f.tracked }),
+		Present:    sum(func(f *file) string { return cmp.Or(f.tracked, f.untracked) }),
+		CheckedOut: sum(func(f *file) string { return cmp.Or(f.unrecorded, f.tracked, f.untracked) }),
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"github.com/settle-cm/settle/cmd/internal/ci"
 	"github.com/settle-cm/settle/providers/files"
 )
 
@@ -14,27 +15,15 @@ type Job struct {
 	Dir     string // the checkout, without symlinks
 }
 
-// ciSystems lists the environment variables that each CI system sets in a job.
-var ciSystems = []struct{ marker, server, project, dir string }{
-	{"GITHUB_ACTIONS", "GITHUB_SERVER_URL", "GITHUB_REPOSITORY", "GITHUB_WORKSPACE"},
-	{"GITLAB_CI", "CI_SERVER_URL", "CI_PROJECT_PATH", "CI_PROJECT_DIR"},
-}
-
 // FindJob reads the CI job from the environment. It returns the zero Job if a variable is
 // missing, or if the manifest file is outside the job's checkout.
 func FindJob(getenv func(string) string, manifest string) Job {
-	for _, system := range ciSystems {
-		if getenv(system.marker) != "true" {
-			continue
-		}
-		server := strings.TrimSuffix(getenv(system.server), "/")
-		project := getenv(system.project)
-		if server == "" || project == "" {
-			return Job{}
-		}
-		return locateManifest(server+"/"+project, getenv(system.dir), manifest)
+	names := ci.Detect(getenv).Location
+	server, project := strings.TrimSuffix(getenv(names.Server), "/"), getenv(names.Project)
+	if server == "" || project == "" {
+		return Job{}
 	}
-	return Job{}
+	return locateManifest(server+"/"+project, getenv(names.Dir), manifest)
 }
 
 func locateManifest(project, dir, manifest string) Job {

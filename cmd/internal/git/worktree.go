@@ -1,6 +1,7 @@
 package git
 
 import (
+	"context"
 	"os"
 	"path/filepath"
 
@@ -16,6 +17,15 @@ func FindTop(dir string) string {
 		}
 	}
 	return ""
+}
+
+// FindWorkTree is like FindTop, but also returns the repository. Without a .git, it uses GIT_WORK_TREE, as a deploy hook sets it.
+func FindWorkTree(ctx context.Context, dir string) (top string, repository Repository) {
+	if top = FindTop(dir); top != "" || !isInNamedWorkTree(dir) {
+		return top, In(top)
+	}
+	top = Resolve(os.Getenv("GIT_WORK_TREE"))
+	return top, OfProject(ctx, top)
 }
 
 // Resolve makes path absolute and resolves symlinks, as git does in its output. The last elements of path need not exist.

@@ -2,43 +2,103 @@ package run
 
 import (
 	"context"
+	"slices"
 
 	"github.com/settle-cm/settle/cmd/internal/checkout"
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/shelltext"
 )
 
 // A saved decision does not cover the inputs of a command that follows a pending dependency, because the dependency may
 // write them. So a saved plan also records what git has committed, which no build step changes.
 
+// checkedOutSuffix follows a pattern in the key under which SavedPlan.PresentInputs has InputSums.CheckedOut.
+const checkedOutSuffix = "\x00checked out"
+
 // bindInputs adds the digests of the commands' inputs to a saved plan.
 func (r *run) bindInputs(saved *model.SavedPlan, sum model.KeyedSum) {
 	saved.CommittedInputs, saved.PresentInputs = map[string]string{}, map[string]string{}
 	for pattern, sums := range r.inputSums {
+		if sums.Committed == "" {
+			continue
+		}
 		saved.CommittedInputs[sum(pattern)] = sum(sums.Committed)
 		saved.PresentInputs[sum(pattern)] = sum(sums.Present)
+		if sums.CheckedOut != sums.Present {
+			saved.PresentInputs[sum(pattern+checkedOutSuffix)] = sum(sums.CheckedOut)
+		}
 	}
 }
 
 // checkCommittedInputs refuses a saved plan if a commit has changed an input of a selected command. Committing the edits
-// that were present during the plan is no change.
+// and the submodule commits that were present during the plan is no change.
 func (r *run) checkCommittedInputs(ctx context.Context) *exit.Refusal {
 	if r.saved == nil || len(r.saved.CommittedInputs) == 0 {
 		return nil
 	}
-	m, sum, current := r.l.Manifest, r.sum(false), r.l.SumInputs(ctx)
+	m, sum, current := r.l.Manifest, r.sum(false), r.l.SumInputsWithGaps(ctx)
 	for n := range m.Resources {
 		command := &m.Resources[n]
 		for _, pattern := range checkout.ListInputs(m, command) {
-			now, isInGit := current[pattern]
+			now := current[pattern]
 			committed, wasInGit := r.saved.CommittedInputs[sum(pattern)]
-			if command.Off != "" || !isInGit || !wasInGit {
+			if command.Off != "" || now.Committed == "" || !wasInGit {
 				continue
 			}
-			if committed != sum(now.Committed) && r.saved.PresentInputs[sum(pattern)] != sum(now.Present) {
+			seen := []string{r.saved.PresentInputs[sum(pattern)], r.saved.PresentInputs[sum(pattern+checkedOutSuffix)]}
+			if committed != sum(now.Committed) && !slices.Contains(seen, sum(now.Present)) {
 				return r.refuseStale(command.ID() + ": the committed content of its input " + pattern + " changed")
 			}
 		}
 	}
+	if r.PlanFile != "" {
+		r.noteUncomparedInputs(r.saved, current)
+	}
 	return nil
+}
+
+// noteUncomparedInputs adds a note for each reason why a commit can change the inputs of a selected command without voiding
+// the plan. A command gets no note if the plan has the digest of its inputs, because that comparison needs no git.
+func (r *run) noteUncomparedInputs(saved *model.SavedPlan, sums map[string]checkout.InputSums) {
+	m, planned := r.l.Manifest, saved.DecisionsByID()
+	var gaps []checkout.Gap
+	patterns := map[checkout.Gap][]string{}
+	for n := range m.Resources {
+		command := &m.Resources[n]
+		if d := planned[command.ID()]; !d.Status.IsDue() || d.Inputs != "" {
+			continue
+		}
+		for _, pattern := range checkout.ListInputs(m, command) {
+			gap := sums[pattern].Gap
+			if gap.Kind == "" || slices.Contains(patterns[gap], pattern) {
+				continue
+			}
+			if patterns[gap] == nil {
+				gaps = append(gaps, gap)
+			}
+			patterns[gap] = append(patterns[gap], pattern)
+		}
+	}
+	for _, gap := range gaps {
+		cause, remedy := explainGap(gap)
+		r.scope.Alert("the saved plan does not detect a later commit that changes "+model.ListPaths(patterns[gap])+", because "+cause, remedy)
+	}
+}
+
+func explainGap(gap checkout.Gap) (cause, remedy string) {
+	const both = " before both the plan and the apply"
+	switch gap.Kind {
+	case checkout.GapUnsafe:
+		return "git refuses a checkout of another user",
+			"if you trust that user, run `git config --global --add safe.directory " + shelltext.Quote(gap.Dir) + "`" + both
+	case checkout.GapOther:
+		return gap.Dir + " is not the manifest's git repository",
+			"move the manifest into that repository, or add that repository as a submodule"
+	case checkout.GapUnrecorded:
+		return "the submodule " + gap.Dir + " is at a commit that the project does not record",
+			"record it with git add, or run git submodule update"
+	default:
+		return "the checkout cannot be read: " + gap.Error, "make `git status` work in " + gap.Dir + both
+	}
 }

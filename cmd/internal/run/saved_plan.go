@@ -144,7 +144,7 @@ func (r *run) sumSources(ctx context.Context) {
 	if !r.savesPlan() {
 		return
 	}
-	r.inputSums = r.l.SumInputs(ctx)
+	r.inputSums = r.l.SumInputsWithGaps(ctx)
 	if sum := r.sum(true); sum != nil { // savePlan reports a failure
 		r.sources = argfiles.SumCopied(argfiles.ListCopied(r.l.Manifest, r.l.Redactor.Redact), sum)
 	}
@@ -168,6 +168,9 @@ func (r *run) savePlan() error {
 	saved.Facts, j.PlannedTerms = l.Facts.Sum(sum), j.sumTerms(sum)
 	argfiles.SumHeld(saved.Decisions, l.Manifest, sum)
 	r.bindInputs(&saved, sum)
+	if j.Out != "" || j.Terms != nil { // --confirm applies its plan at once
+		r.noteUncomparedInputs(&saved, r.inputSums)
+	}
 	saved.Removal = orderOf[j.PruneNow]
 	saved.Version, saved.Created, saved.Sources = l.Report.Version, l.Report.Started, r.sources
 	if j.made = &saved; j.Out == "" {

@@ -2,6 +2,7 @@ package scope
 
 import (
 	"context"
+	"maps"
 	"os"
 	"slices"
 
@@ -28,8 +29,15 @@ func (p *Project) FindCheckout(ctx context.Context) (found model.Checkout) {
 	return found
 }
 
-// SumInputs returns the result of checkout.SumInputs for the manifest. Over ssh, it describes the controller's checkout.
+// SumInputs returns the entries of SumInputsWithGaps that have digests.
 func (p *Project) SumInputs(ctx context.Context) map[string]checkout.InputSums {
+	all := p.SumInputsWithGaps(ctx)
+	maps.DeleteFunc(all, func(_ string, sums checkout.InputSums) bool { return sums.Committed == "" })
+	return all
+}
+
+// SumInputsWithGaps returns the result of checkout.SumInputs for the manifest. Over ssh, it describes the controller's checkout.
+func (p *Project) SumInputsWithGaps(ctx context.Context) map[string]checkout.InputSums {
 	hasInputs := func(r model.Resource) bool { return len(checkout.ListInputs(p.Whole, &r)) > 0 }
 	switch {
 	case !slices.ContainsFunc(p.Whole.Resources, hasInputs):
