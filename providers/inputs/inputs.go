@@ -59,7 +59,7 @@ type Found struct {
 // Find returns the input files of a command as they are now. A path that is missing,
 // or is neither a file nor a directory, is an error.
 func (m *Memory) Find(ctx context.Context, q Query) (Found, error) {
-	stored := m.recall(q.listKey())
+	stored := m.recallList(&q)
 	last := sync.OnceValue(func() list {
 		l, _ := decodeList(stored) // a damaged list counts as empty
 		return l
@@ -80,7 +80,7 @@ func (m *Memory) Find(ctx context.Context, q Query) (Found, error) {
 		return found, nil
 	}
 	found.Sum, found.Compared, found.Reread = s.sum, s.sum, s.reread
-	found.Remember = func() { m.remember(q.listKey(), s.encode()) }
+	found.Remember = func() { m.rememberList(&q, s.encode()) }
 	if s.encode() != stored {
 		gone := "is gone"
 		if q.AreOutputs {

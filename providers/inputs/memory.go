@@ -17,6 +17,8 @@ type Memory struct {
 	// Load returns the text that Encode returned in an earlier run, nil without one.
 	// It is called once, when a command with inputs is checked.
 	Load func() []byte
+	// Secrets returns the values that Encode must not contain, even as part of a path. It may be nil.
+	Secrets func() []string
 
 	mu      sync.Mutex
 	loaded  bool
@@ -24,6 +26,7 @@ type Memory struct {
 	lists   map[string]string // encoded, by id: a run may ask for a few of many
 
 	cache cache
+	forms secretForms
 }
 
 // list holds the files of one command.

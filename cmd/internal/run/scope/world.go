@@ -48,6 +48,7 @@ func (p *Project) bindRun(w resources.World, redactor model.Redactor) resources.
 func (p *Project) bindManifest(w resources.World, guest project.Guest) resources.World {
 	w = p.bindRun(w, func() func([]byte, bool) []byte { return p.Redactor.Stream() })
 	w.Inputs = p.InputFiles
+	w.Inputs.Secrets = func() []string { return p.Secrets }
 	w.IsSecretVariable = func(name, value string) bool {
 		return redact.ListEnvironSecrets([]string{name + "=" + value}) != nil || p.Redactor.Redact(value) != value
 	}
