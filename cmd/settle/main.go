@@ -59,6 +59,8 @@ func runProgram(args []string, stdin io.Reader, stdout, stderr io.Writer) int {
 	}
 	a.caller = localUser{a}
 	a.findEnvironSecrets(nil)
+	a.adaptToCI(c)
+	a.allowExitAtStall(args, c)
 	if a.err.StatusArea != nil && a.columns > 0 {
 		a.out.ShowAbove(a.err.StatusArea)
 	}
@@ -135,15 +137,28 @@ const unreadTime = 2 * time.Second
 // print every goroutine and exit 2, which means "changed".
 func (a *app) handleSignals(args []string) {
 	for by := range early.Signals {
-		if signals.PassOn(by) {
-			continue
+		if !signals.PassOn(by) {
+			a.exitBySignal(args, by)
 		}
-		endings := []exit.Ending{{Refused: &exit.Refusal{Code: exit.Failed, Err: &proc.Signalled{Signal: by.(syscall.Signal)}}}}
-		time.AfterFunc(unreadTime, func() { os.Exit(exit.Code(endings...)) })
-		if !a.out.HasOutput() {
-			a.reportWithoutCommand(args, endings)
-		}
-		os.Exit(exit.Code(endings...))
+	}
+}
+
+// exitBySignal ends the process with the exit code of a signal.
+func (a *app) exitBySignal(args []string, by os.Signal) {
+	endings := []exit.Ending{{Refused: &exit.Refusal{Code: exit.Failed, Err: &proc.Signalled{Signal: by.(syscall.Signal)}}}}
+	time.AfterFunc(unreadTime, func() { os.Exit(exit.Code(endings...)) })
+	if !a.out.HasOutput() {
+		a.reportWithoutCommand(args, endings)
+	}
+	os.Exit(exit.Code(endings...))
+}
+
+// allowExitAtStall lets a second signal end the process if c is blocked. Other commands are left out, because they may wait
+// for an editor, a pager or the next ssh login, and have to clean up afterwards.
+func (a *app) allowExitAtStall(args []string, c command) {
+	switch c.(type) {
+	case *applyCommand, *planCommand, *taskCommand, *undoCommand, *checkCommand, *validateCommand:
+		a.signals.Exit = func(by os.Signal) { a.exitBySignal(args, by) }
 	}
 }
 

@@ -50,6 +50,8 @@ var environmentVariables = []manpage.Entry{
 	{Name: "CI", Meaning: "not empty: write the log of a CI job, and warn when a manifest with subscribers has no state, as with --ci github and gitlab"},
 	{Name: "GITHUB_ACTIONS", Meaning: "true: write output for GitHub Actions, unless --ci is given; settle then reads GITHUB_WORKSPACE, GITHUB_OUTPUT and GITHUB_STEP_SUMMARY. With any --ci, GITHUB_SERVER_URL, GITHUB_REPOSITORY and GITHUB_WORKSPACE identify the project and its checkout"},
 	{Name: "GITLAB_CI", Meaning: "true: write output for GitLab, unless --ci is given. With any --ci, CI_SERVER_URL, CI_PROJECT_PATH and CI_PROJECT_DIR identify the project and its checkout"},
+	{Name: "TF_BUILD", Meaning: "not empty: as CI, and escape the logging commands of Azure Pipelines, unless --ci is none; likewise TEAMCITY_VERSION for TeamCity"},
+	{Name: "JENKINS_URL", Meaning: "not empty: start no command for three seconds after TERM has ended one, as on GitLab; likewise JENKINS_HOME"},
 	{Name: "SETTLE_FLEET_MACHINE", Meaning: "the agent of a fleet sets it to the name of the machine, and SETTLE_FLEET_GROUPS to its groups; settle then ignores the key hosts"},
 	{Name: "SETTLE_AS", Meaning: "the name of this machine in the file of hosts, as --as gives it"},
 	{Name: "SETTLE_TIMER", Meaning: "marks an apply as that of a timer, for cron and other schedulers"},

@@ -32,9 +32,12 @@ func (a *app) newJob(m mode.Mode, report reportFlags, f runFlags, s selectFlags,
 		Grace: time.Duration(f.Grace), LockTimeout: time.Duration(f.LockTimeout), Strict: report.Strict, FailFast: f.FailFast,
 		CleanEnv: f.CleanEnv, NoState: f.NoState, DetailedExitcode: f.DetailedExitcode, Prune: f.Prune, PruneNow: f.PruneNow,
 		Undo: f.Undo, Again: f.Again, Older: f.Older, Follow: f.Follow, Adopt: f.Adopt, Masks: a.caller.newMasks(report.CI),
-		ReplacesFact: len(values.Fact)+len(values.FactsFile) > 0, InPipeline: os.Getenv("CI") != "" || publish.DetectCI(report.CI) != "none",
-		Verbose: a.Verbose,
+		ReplacesFact: len(values.Fact)+len(values.FactsFile) > 0, InPipeline: os.Getenv("CI") != "" || publish.IsCI(report.CI),
+		Verbose: a.Verbose, EnvironSecrets: a.environSecrets,
 	}}
+	if report.CI == "none" {
+		a.escapeLoggingCommands(nil)
+	}
 	j.Terminal = a.newTerminal(&j.Request, report)
 	return j
 }

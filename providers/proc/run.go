@@ -45,7 +45,7 @@ const (
 // cause), and KILL after the grace; on Linux, so do descendants that left the
 // group and carry the mark. Run returns within timeout, grace and two seconds,
 // unless Command.Output blocks: no line is lost, so it waits for that.
-// On GitLab, cancellationDelay can add to this time.
+// The wait of ExpectCancellation can add to this time.
 func Run(ctx context.Context, c model.Command) (model.Exit, error) {
 	if err := awaitCancellation(ctx); err != nil {
 		return model.Exit{}, err

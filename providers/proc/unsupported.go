@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"runtime"
 	"syscall"
+	"time"
 
 	"github.com/settle-cm/settle/model"
 )
@@ -19,6 +20,12 @@ func Main() {}
 
 // KillAll does nothing: no command runs here.
 func KillAll() {}
+
+// ExpectCancellation does nothing: no command runs here.
+func ExpectCancellation() {}
+
+// LastBusy returns the zero time: no command runs here.
+func LastBusy() time.Time { return time.Time{} }
 
 // Run says that it cannot.
 func Run(context.Context, model.Command) (model.Exit, error) {

@@ -7,6 +7,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"syscall"
+	"time"
 )
 
 // waker interrupts the wait of a command. It is a pipe, because a command waits
@@ -24,6 +25,7 @@ var wakers = struct {
 	sync.Mutex
 	busy map[*waker]struct{}
 	idle []*waker
+	last time.Time // when the latest command ended
 }{busy: map[*waker]struct{}{}}
 
 // KillAll ends every command that runs at this moment at once: no further
@@ -38,6 +40,18 @@ func KillAll() {
 		w.killed.Store(true)
 		w.wake()
 	}
+}
+
+// LastBusy returns when the latest command ended, or the current time if a command runs that KillAll has not killed.
+func LastBusy() time.Time {
+	wakers.Lock()
+	defer wakers.Unlock()
+	for w := range wakers.busy {
+		if !w.killed.Load() {
+			return time.Now()
+		}
+	}
+	return wakers.last
 }
 
 // newWaker returns a waker that KillAll and the end of ctx will wake.
@@ -92,6 +106,7 @@ func (w *waker) release() {
 	wakers.Lock()
 	defer wakers.Unlock()
 	delete(wakers.busy, w)
+	wakers.last = time.Now()
 	if w.woke.Swap(false) {
 		w.drain()
 	}

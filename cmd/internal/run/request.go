@@ -62,7 +62,8 @@ type Request struct {
 	Machine      *lockout.Machine
 	HasNextLogin bool // a run over ssh names the login that is to confirm it
 
-	Masks *redact.Set // collects the values that commands mask; with nil, no command can mask a value
+	Masks          *redact.Set // collects the values that commands mask; with nil, no command can mask a value
+	EnvironSecrets *redact.Set // the values of variables such as NPM_TOKEN, which the history omits; may be nil
 
 	Terminal exec.Terminal // runs interactive commands; nil if settle has no terminal
 

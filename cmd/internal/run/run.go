@@ -354,7 +354,7 @@ func (r *run) saveAndClose() {
 func (r *run) closeState() {
 	r.end.Finish()
 	r.l.Report = r.Masks.RedactReport(r.l.Report)
-	r.state.close(&r.end)
+	r.state.close(&r.end, r.EnvironSecrets)
 }
 
 // saveState saves everything that later runs need from this apply, continuing after errors. The returned error includes

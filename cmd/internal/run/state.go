@@ -9,6 +9,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/project/state"
+	"github.com/settle-cm/settle/cmd/internal/redact"
 	"github.com/settle-cm/settle/cmd/internal/run/scope"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/engine"
@@ -187,7 +188,7 @@ func (j *Request) RecordLateError(ctx context.Context, l *scope.Project, e exit.
 	}
 	if locked, err := store.Lock(ctx, 0, j.newLockHolder(ctx, l)); err == nil {
 		m := &runState{locked: locked, keep: j.Keep}
-		m.close(&e)
+		m.close(&e, j.EnvironSecrets)
 	}
 }
 
@@ -217,11 +218,11 @@ func (m *runState) saveInputs(l *scope.Project) error {
 }
 
 // close saves the report of an apply and releases the lock. Errors are added to e, so they show in the history and in the
-// exit code.
-func (m *runState) close(e *exit.Ending) {
+// exit code. environSecrets are redacted only in the stored copy, because the JSON report of the run keeps them.
+func (m *runState) close(e *exit.Ending, environSecrets *redact.Set) {
 	if m.locked == nil {
 		return
 	}
-	e.AddUnwritten(m.locked.SaveReport(e.Report))
+	e.AddUnwritten(m.locked.SaveReport(new(environSecrets.RedactReport(*e.Report))))
 	e.AddUnwritten(errors.Join(m.locked.Finish(e.Report, m.keep), m.locked.Close()))
 }

@@ -138,7 +138,7 @@ func isolate(dir, folder string) error {
 	setUmask(0o022)
 	for _, variable := range os.Environ() {
 		name, _, _ := strings.Cut(variable, "=")
-		for _, prefix := range []string{"SETTLE_", "XDG_", "GITHUB_", "GITLAB_", "CI", "CLICOLOR", "NO_COLOR", "LC_", "LANG", "TMUX"} {
+		for _, prefix := range []string{"SETTLE_", "XDG_", "GITHUB_", "GITLAB_", "JENKINS_", "TEAMCITY_", "TF_BUILD", "CI", "CLICOLOR", "NO_COLOR", "LC_", "LANG", "TMUX"} {
 			if strings.HasPrefix(name, prefix) {
 				_ = os.Unsetenv(name) // the name comes from the environment
 			}

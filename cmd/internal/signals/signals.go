@@ -12,6 +12,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/settle-cm/settle/cmd/internal/stall"
 	"github.com/settle-cm/settle/providers/proc"
 )
 
@@ -23,8 +24,11 @@ const afterGrace = 4 * time.Second
 type Handler struct {
 	// StopWaiting ends the waiting for readers of the output.
 	StopWaiting func()
-	announce    atomic.Pointer[func(by os.Signal) func()]
-	current     atomic.Pointer[watch] // the latest call of Watch that is still active
+	// Exit ends the process if it is still blocked some time after the second signal. It may be nil.
+	Exit func(by os.Signal)
+
+	announce atomic.Pointer[func(by os.Signal) func()]
+	current  atomic.Pointer[watch] // the latest call of Watch that is still active
 }
 
 // Announce sets the function that notes which resources run before an interrupt reaches them.
@@ -36,9 +40,10 @@ func (h *Handler) Announce(prepare func(by os.Signal) (announce func())) {
 // Watch returns a context that the first INT, QUIT, TERM or HUP cancels, with that
 // signal as its cause. A second signal kills every command. After the second signal,
 // or when the grace period has passed, settle no longer waits for readers of its
-// output.
+// output, nor for a resource that is blocked (see package stall).
 func (h *Handler) Watch(parent context.Context, grace time.Duration) (context.Context, func()) {
 	ctx, cancel := context.WithCancelCause(parent)
+	ctx, monitor := stall.WithMonitor(ctx, grace)
 	caught, release := claimSignals()
 	done := make(chan struct{})
 	w := &watch{ctx: ctx, cancel: cancel, grace: grace}
@@ -57,6 +62,7 @@ func (h *Handler) Watch(parent context.Context, grace time.Duration) (context.Co
 				} else {
 					proc.KillAll()
 					h.StopWaiting()
+					monitor.Hurry(done, func() { h.exit(s) })
 				}
 			}
 		}
@@ -66,6 +72,12 @@ func (h *Handler) Watch(parent context.Context, grace time.Duration) (context.Co
 		h.current.Store(outer)
 		close(done)
 		cancel(nil)
+	}
+}
+
+func (h *Handler) exit(by os.Signal) {
+	if h.Exit != nil {
+		h.Exit(by)
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"github.com/settle-cm/settle/cmd/internal/ci"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
 	"github.com/settle-cm/settle/cmd/internal/report/terminal"
 	"github.com/settle-cm/settle/model"
@@ -16,20 +17,15 @@ import (
 // DetectCI returns the system that runs the pipeline: the value of --ci, or with
 // auto the system whose environment variables are set.
 func DetectCI(flag string) string {
-	switch {
-	case flag != "auto":
+	if flag != "auto" {
 		return flag
-	case os.Getenv("GITHUB_ACTIONS") == "true":
-		return "github"
-	case os.Getenv("GITLAB_CI") == "true":
-		return "gitlab"
 	}
-	return "none"
+	return cmp.Or(ci.Detect(os.Getenv).Format, "none")
 }
 
-// IsCI reports whether the log is that of a CI job, for a value of --ci. Most CI systems set the variable CI.
+// IsCI reports whether the log is that of a CI job, for a value of --ci.
 func IsCI(flag string) bool {
-	return DetectCI(flag) != "none" || flag == "auto" && os.Getenv("CI") != ""
+	return DetectCI(flag) != "none" || flag == "auto" && ci.Detect(os.Getenv).IsJob
 }
 
 // The variables in which GitHub names the files that a step appends to.

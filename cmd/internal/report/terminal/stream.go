@@ -26,6 +26,8 @@ type Stream struct {
 	err      error
 
 	isMidLine bool // a command has left a line unfinished; see Console.PrintRaw
+
+	filter func([]byte) []byte // may be nil
 }
 
 // How long, and how much of, a command's output is buffered. Without a buffer a
@@ -103,7 +105,17 @@ func (s *Stream) write(p []byte) {
 	if s.terminal { // text is escaped already, but not a document such as JSON
 		p = escape.Invisible(p)
 	}
+	if s.filter != nil {
+		p = s.filter(p)
+	}
 	s.writeUnchanged(p)
+}
+
+// SetFilter makes filter rewrite all later output, except for that of WriteRaw. nil removes the filter.
+func (s *Stream) SetFilter(filter func([]byte) []byte) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.filter = filter
 }
 
 func (s *Stream) writeUnchanged(p []byte) {

@@ -169,7 +169,7 @@ func (w *Walk) repeat(ctx context.Context, first int) error {
 	second := &secondWalk{walk: w, shown: w.trackResults(ctx, w.opts.Engine.Watch), isMerged: map[int]bool{}}
 	opts := w.opts.Engine
 	opts.Jobs = 1
-	opts.Act = second.act
+	opts.Act = abandonIfBlocked(second.act)
 	opts.Skips = func(t *engine.Task) bool { return second.skipsCommand(t) || w.skipHeld(t) != nil }
 	opts.Watch = engine.Watch{Output: second.shown.Output, CommandStarts: second.shown.CommandStarts, Finished: second.finish}
 	results, err := engine.Run(ctx, w.makePlan(w.opts.Replay(), done), opts)

@@ -53,6 +53,7 @@ func (r *removal) predict(ctx context.Context, asking model.Ask) model.Decision 
 func Predict(ctx context.Context, plan *model.Plan, opts engine.Options) []model.Result {
 	opts.Journal = engine.NoJournal{}
 	opts.Now = time.Now
+	opts.Act = abandonIfBlocked(opts.Act)
 	results, _ := engine.Run(ctx, plan, opts) // only a journal or a saved plan can cause an error
 	return results
 }

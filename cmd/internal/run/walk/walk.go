@@ -112,7 +112,7 @@ func (w *Walk) Run(ctx context.Context, stop error) (results []model.Result, err
 	w.findPackaged(ctx)
 
 	opts := w.opts.Engine
-	opts.Act = w.act
+	opts.Act = abandonIfBlocked(w.act)
 	opts.Skips = func(t *engine.Task) bool { return w.skipHeld(t) != nil }
 	opts.WarningsFail = w.run.Strict
 	opts.Watch = w.trackResults(ctx, opts.Watch)

@@ -12,17 +12,23 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// cancellationDelay is how long settle waits for its own signal after TERM has ended a command on GitLab. GitLab cancels
-// a job by sending TERM to one process at a time, the newest first. Without the wait, settle would start the next command.
+// cancellationDelay is how long settle waits for its own signal after TERM has ended a command. GitLab and Jenkins
+// cancel a job by sending TERM to one process at a time, children first. Without the wait, settle would start the next command.
 const cancellationDelay = 3 * time.Second
 
 // cancellationDeadline is the end of the latest wait, or nil. It also delays the commands of parallel resources.
 var cancellationDeadline atomic.Pointer[time.Time]
 
-// mayBeCancelled reports whether GitLab may have ended the command. A shell exits 143 if TERM has ended its child.
+var expectsCancellation atomic.Bool
+
+// ExpectCancellation declares that a CI service may send TERM to a command before it sends TERM to this process. Run then
+// starts no command for three seconds after TERM has ended a command. On GitLab, Run does so without this call.
+func ExpectCancellation() { expectsCancellation.Store(true) }
+
+// mayBeCancelled reports whether a CI service may have ended the command. A shell exits 143 if TERM has ended its child.
 func mayBeCancelled(exit model.Exit) bool {
 	isTerminated := exit.Signal == "SIGTERM" || exit.Code == 128+int(syscall.SIGTERM)
-	return isTerminated && os.Getenv("GITLAB_CI") == "true"
+	return isTerminated && (expectsCancellation.Load() || os.Getenv("GITLAB_CI") == "true")
 }
 
 // awaitCancellation waits until cancellationDeadline. It returns *Interrupted as soon as ctx is cancelled.

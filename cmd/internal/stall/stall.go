@@ -1,0 +1,109 @@
+// Package stall stops waiting for work that ignores the end of its context, such as a read from a hung network mount. Go
+// cannot end such a goroutine, so the work is abandoned, and ends with the process. Package signals creates a [Monitor], and
+// run/walk calls [Await] for each resource.
+package stall
+
+import (
+	"context"
+	"runtime/debug"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/settle-cm/settle/cmd/internal/project/watchdog"
+	"github.com/settle-cm/settle/providers/proc"
+)
+
+// limit is how long no command must have run before work counts as blocked. Work that still runs commands, such as a cleanup,
+// is not abandoned. The limit exceeds the time that package proc needs to kill a command and to deliver its output.
+const limit = 4 * time.Second
+
+// Monitor decides when the work of one context is abandoned.
+type Monitor struct {
+	grace     time.Duration
+	hurried   chan struct{} // closed by Hurry
+	hurry     sync.Once
+	abandoned atomic.Int64 // number of calls of Await that have given up
+}
+
+type contextKey struct{}
+
+// WithMonitor returns a context for Await. grace is how long work may go on after that context, or a child of it, has ended.
+func WithMonitor(ctx context.Context, grace time.Duration) (context.Context, *Monitor) {
+	m := &Monitor{grace: grace, hurried: make(chan struct{})}
+	return context.WithValue(ctx, contextKey{}, m), m
+}
+
+// Hurry ends the grace period; it is for the second signal. If the process is then blocked outside of Await, Hurry calls exit
+// from another goroutine. Closing done prevents that.
+func (m *Monitor) Hurry(done <-chan struct{}, exit func()) {
+	m.hurry.Do(func() {
+		close(m.hurried)
+		go func() {
+			for before := m.abandoned.Load(); waitUntilIdle(done, 3*limit); before = m.abandoned.Load() {
+				if m.abandoned.Load() == before { // otherwise the run needs time to close and to save its state
+					exit()
+					return
+				}
+			}
+		}()
+	})
+}
+
+// Await calls work, and reports whether it has returned. After false, work may still run, so the caller must not use its
+// results. If ctx has no Monitor, Await always waits.
+func Await(ctx context.Context, work func()) (hasReturned bool) {
+	m, ok := ctx.Value(contextKey{}).(*Monitor)
+	if !ok {
+		work()
+		return true
+	}
+	var bug *watchdog.Panic
+	done := make(chan struct{})
+	go func() {
+		defer close(done)
+		defer func() {
+			if p := recover(); p != nil {
+				bug = &watchdog.Panic{Value: p, Stack: debug.Stack()}
+			}
+		}()
+		work()
+	}()
+	if m.waitForGrace(ctx, done) && waitUntilIdle(done, limit) {
+		m.abandoned.Add(1)
+		return false
+	}
+	if bug != nil {
+		panic(*bug)
+	}
+	return true
+}
+
+// waitForGrace waits for the end of ctx and of the grace period, or for Hurry. It returns false if done is closed first.
+func (m *Monitor) waitForGrace(ctx context.Context, done <-chan struct{}) bool {
+	select {
+	case <-done:
+		return false
+	case <-m.hurried:
+	case <-ctx.Done():
+	}
+	select {
+	case <-done:
+		return false
+	case <-m.hurried:
+	case <-time.After(m.grace):
+	}
+	return true
+}
+
+// waitUntilIdle waits for a whole period in which no command runs. It returns false if done is closed first.
+func waitUntilIdle(done <-chan struct{}, period time.Duration) bool {
+	for left := period; left > 0; left = period - time.Since(proc.LastBusy()) {
+		select {
+		case <-done:
+			return false
+		case <-time.After(left):
+		}
+	}
+	return true
+}
