@@ -6,6 +6,7 @@ import (
 	"sync"
 
 	"github.com/settle-cm/settle/cmd/internal/mode"
+	"github.com/settle-cm/settle/cmd/internal/run/pathcase"
 	"github.com/settle-cm/settle/cmd/internal/run/prune"
 	"github.com/settle-cm/settle/cmd/internal/run/schedule"
 	"github.com/settle-cm/settle/cmd/internal/run/scope"
@@ -21,7 +22,7 @@ func (r *run) newScheduleInput() schedule.Input {
 		Whole: l.Whole, Creations: r.state.Creations, Now: r.began.UnixNano(), Sum: r.lazySum(), Redact: l.Redactor.Redact,
 		EvalSymlinks: files.Real, Exists: files.Exists, Warnings: l.Report.Warnings, Files: l.Files.Read, OverrideDirs: l.Files.Listed,
 		Prune: r.Prune || l.Whole.Prune, Confirmed: r.Prune, Path: l.AbsolutePath(), SameName: findSameName(r.state.Manifest, l), Adopt: r.Adopt,
-		Twin: r.visit.Twin, Jobs: r.jobs,
+		Twin: r.visit.Twin, Jobs: r.jobs, Respell: pathcase.New(os.DirFS("/")).Respell,
 	}
 	if r.isSameProject {
 		opts.SameName = ""

@@ -41,5 +41,5 @@
 //	access.go                       groups and ssh keys of removed users
 //	ledger.go, traces.go            writing records during an apply
 //	history.go, stopped.go          failures in earlier applies
-//	paths.go                        paths that are equal through symlinks
+//	paths.go                        paths that are equal through symlinks or case
 package prune

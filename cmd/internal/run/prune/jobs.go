@@ -31,7 +31,8 @@ func (p *Records) findOtherCheckout(c *model.Creation) string {
 
 // findCheckoutAround finds another checkout that contains the object. If checkouts are nested, the innermost one counts.
 func (p *Records) findCheckoutAround(c *model.Creation) string {
-	for dir := p.Resolve(c.Name); len(dir) > 1 && dir != p.Options.Jobs.Dir; dir = path.Dir(dir) {
+	own := p.Options.Respell(p.Options.Jobs.Dir)
+	for dir := p.Resolve(c.Name); len(dir) > 1 && dir != own; dir = path.Dir(dir) {
 		if manifest := p.manifestsByDir()[dir]; manifest != "" {
 			return manifest
 		}
@@ -63,6 +64,7 @@ func (p *Records) findCheckoutBeside(c *model.Creation) string {
 func (p *Records) listManifestsByDir() map[string]string {
 	manifests := map[string]string{}
 	for manifest, dir := range p.Options.Jobs.Checkouts {
+		dir = p.Options.Respell(dir)
 		manifests[dir] = max(manifests[dir], manifest)
 	}
 	return manifests

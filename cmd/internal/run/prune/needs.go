@@ -37,6 +37,19 @@ func (p *Records) findNeed(l *Leftover) Stay {
 	return stay
 }
 
+// FindRespelledNeed keeps an orphan whose path now leads to a declared entry in another case. Review cannot detect that if the
+// entry is missing until its resource runs.
+func (p *Records) FindRespelledNeed(l *Leftover) Stay {
+	if l.Kind != model.ObjectPath || l.IsInTheWay || p.Options.Respell(l.Name) == l.Name {
+		return Stay{}
+	}
+	user, isUsed := p.findUser(l.Key())
+	if !isUsed {
+		return Stay{}
+	}
+	return Stay{Why: Needed, ID: user.id(), Text: user.String() + " still needs it"}
+}
+
 // isInTheWay reports whether user claims a path below the orphaned file c. An orphaned symlink is in the way only if the
 // resource would create the directory itself.
 func (p *Records) isInTheWay(c *model.Creation, user claimant) bool {
@@ -88,7 +101,7 @@ func (p *Records) listAllClaims() *owners {
 		if dirs[dir] == "" {
 			dirs[dir] = p.Options.EvalSymlinks(dir)
 		}
-		return path.Join(dirs[dir], path.Base(name))
+		return p.Options.Respell(path.Join(dirs[dir], path.Base(name)))
 	})
 	return all
 }

@@ -6,9 +6,20 @@ import (
 	"strings"
 )
 
-// Resolve resolves the symlinks in name's directory, but not in its last element.
+// addRespelling sets a missing Respell, and applies it to the results of EvalSymlinks. On a disk that ignores case, a path in
+// another case is then treated like a path through a symlink.
+func (o *Options) addRespelling() {
+	if o.Respell == nil {
+		o.Respell = func(name string) string { return name }
+	}
+	respell, evalSymlinks := o.Respell, o.EvalSymlinks
+	o.EvalSymlinks = func(name string) string { return respell(evalSymlinks(name)) }
+}
+
+// Resolve returns the one path of a directory entry. It resolves the symlinks in name's directory, but not in its last element,
+// and spells the result as the disk lists it.
 func (p *Records) Resolve(name string) string {
-	return path.Join(p.Options.EvalSymlinks(path.Dir(name)), path.Base(name))
+	return p.Options.Respell(path.Join(p.Options.EvalSymlinks(path.Dir(name)), path.Base(name)))
 }
 
 // ResolveCached is like Resolve but caches its results. It is not safe for concurrent use.
@@ -20,10 +31,10 @@ func (p *Records) ResolveCached(name string) string {
 			p.linked[dir] = p.dirs[dir]
 		}
 	}
-	if p.dirs[dir] == dir {
-		return name
+	if p.dirs[dir] != dir {
+		name = path.Join(p.dirs[dir], path.Base(name))
 	}
-	return path.Join(p.dirs[dir], path.Base(name))
+	return p.Options.Respell(name)
 }
 
 // ListPathAliases returns other paths that lead to name through the symlinks that ResolveCached has seen.

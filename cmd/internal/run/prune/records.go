@@ -21,6 +21,7 @@ type Options struct {
 	Sum          model.KeyedSum
 	Redact       func(string) string
 	EvalSymlinks func(path string) string // resolves symlinks
+	Respell      func(path string) string // spells a path as its disk lists it; nil if all disks are case-sensitive
 	Exists       func(path string) bool
 	Others       func() [][]byte // returns the stored ListClaims of the other manifests
 
@@ -49,8 +50,8 @@ type Records struct {
 
 	history       *history
 	isFoundPutOff bool
-	// pathAliases maps the key that a resource declares to the key of its record, if the two paths differ only by symlinks. A
-	// fingerprint is valid for one path only, so the record moves at the next change.
+	// pathAliases maps the key that a resource declares to the key of its record, if the two paths differ only by symlinks or
+	// case. A fingerprint is valid for one path only, so the record moves at the next change.
 	pathAliases map[model.CreationKey]model.CreationKey
 
 	dirs   map[string]string // cache for ResolveCached
@@ -113,6 +114,7 @@ func Review(opts Options) *Records {
 
 func newRecords(opts Options) *Records {
 	m := opts.Whole
+	opts.addRespelling()
 	p := &Records{
 		Options:     opts,
 		Creations:   make([]*model.Creation, 0, len(opts.Creations)),

@@ -60,7 +60,7 @@ func (p *Records) reviewUnowned(c *model.Creation) *model.Creation {
 		if p.aboveKept()[c.Name] {
 			return Dropped(c)
 		}
-		if _, isInUse := p.own().findBelow(c.Name); isInUse {
+		if p.hasClaimBelow(c.Name) {
 			return withoutRestored(c)
 		}
 	}
@@ -72,6 +72,18 @@ func (p *Records) reviewUnowned(c *model.Creation) *model.Creation {
 		return Dropped(c)
 	}
 	return p.markOrphaned(c, &Leftover{HasMoved: mover != nil})
+}
+
+// hasClaimBelow reports whether this manifest claims a path below dir, in any case that the disk accepts.
+func (p *Records) hasClaimBelow(dir string) bool {
+	if _, ok := p.own().findBelow(dir); ok {
+		return true
+	}
+	user, ok := p.findUser(model.CreationKey{Object: model.PathObject(dir)})
+	if !ok || user.resource == nil || disk.IsWithin(user.Name, dir) {
+		return false
+	}
+	return strings.HasPrefix(p.Options.Respell(user.Name), p.Options.Respell(dir)+"/")
 }
 
 func withoutRestored(c *model.Creation) *model.Creation {

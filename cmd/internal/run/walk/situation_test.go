@@ -41,6 +41,7 @@ type situation struct {
 	supervisor  answers
 	savedPlan   []string // the ids that it shows as due
 	hasNoState  bool
+	ignoresCase bool // the disk lists /srv/old as /srv/OLD once file#OLD has created it
 	isPlan      bool
 	isConfirmed bool // --prune
 	pruneNow    bool
@@ -272,6 +273,12 @@ func (s situation) describe(m *machine, creations []*model.Creation) prune.Optio
 		Whole: s.makeManifest(m), Types: s.makeTypes(m), Prune: true, Confirmed: s.isConfirmed, Now: 1,
 		Redact: same, EvalSymlinks: same, Exists: files.Exists, Others: func() [][]byte { return nil },
 		Sum: func(text string) string { return fmt.Sprintf("%x", sha256.Sum256([]byte(text))) },
+	}
+	opts.Respell = func(name string) string {
+		if s.ignoresCase && m.isDone["file#OLD"] {
+			return strings.Replace(name, "/old", "/OLD", 1)
+		}
+		return name
 	}
 	var earlier []model.Result
 	for _, d := range s.declared {

@@ -42,6 +42,7 @@ const (
 func listKeepRules() []keepRule {
 	return []keepRule{
 		findOtherSpelling,    // a resource may declare the object under another spelling
+		findOtherCase,        // the disk ignores case, and a resource has just created the path
 		findHeldFirewallRule, // removing this firewall rule was rolled back before
 		findKeptByType,       // for example, someone has edited the file
 		findStayingDependent, // another orphan that depends on this object is still in use
@@ -125,6 +126,13 @@ func findOtherSpelling(ctx context.Context, c *checkedRemoval) prune.Stay {
 		return prune.Stay{}
 	}
 	return prune.Stay{Why: respelled, ID: id, Text: id + " " + finding}
+}
+
+func findOtherCase(_ context.Context, c *checkedRemoval) prune.Stay {
+	if !c.isDue() {
+		return prune.Stay{}
+	}
+	return c.removal.walk.records.FindRespelledNeed(c.removal.orphan)
 }
 
 // findHeldFirewallRule keeps a firewall rule whose removal was rolled back. It overrides the firewall type's own message, which

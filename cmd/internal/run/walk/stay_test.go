@@ -46,6 +46,10 @@ func TestAnObjectStays(t *testing.T) {
 		departed: []departed{{id: "file#old", says: edited}},
 		says:     []string{"file#old stable: not removed: it was changed", "left /srv/old: it was changed", "record /srv/old"},
 	}, {
+		name:     "a resource has just created the file in another case",
+		declared: []declared{{id: "file#OLD", isDue: true}}, departed: []departed{oldFile}, ignoresCase: true,
+		acts: "file#OLD", says: []string{"left /srv/old: file#OLD still needs it"},
+	}, {
 		name:     "a declared command runs the departed script",
 		declared: []declared{script}, departed: []departed{oldFile},
 		acts: "exec#job", says: []string{"left /srv/old: exec#job still needs it"},
