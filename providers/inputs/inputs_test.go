@@ -3,6 +3,7 @@ package inputs
 import (
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"testing"
 	"time"
@@ -137,7 +138,7 @@ func TestStampsDecideWhatIsRead(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if there == (stamp{}) {
+	if there == (stamp{}) && runtime.GOOS != "darwin" {
 		t.Skip("this system has no inodes")
 	}
 	sum := [sumLen]byte{1}
