@@ -26,12 +26,14 @@ func (f *file) noteExposure(c *comparison) []string {
 	return []string{fmt.Sprintf(`its content has a secret, and mode %04o lets everyone read the new file; set mode: "%04o", and as owner the user who reads it`, *mode, *mode&0o700)}
 }
 
-// umask returns the process's umask. It reads /proc, because the system call can only read the umask by changing it for all
-// threads.
-var umask = sync.OnceValue(func() uint32 {
-	mask := uint32(0o022)
-	status, _ := os.ReadFile("/proc/self/status") // on error, assume 022
+// umask returns the process's umask. It prefers /proc, because a program that imports this package may have changed its umask.
+var umask = sync.OnceValue(func() uint32 { return readUmask("/proc/self/status") })
+
+// readUmask returns the umask in a status file of /proc, or initialUmask if there is none, as on macOS.
+func readUmask(path string) uint32 {
+	mask := initialUmask
+	status, _ := os.ReadFile(path)
 	_, rest, _ := strings.Cut(string(status), "\nUmask:")
 	_, _ = fmt.Sscanf(rest, "%o", &mask)
 	return mask
-})
+}
