@@ -20,9 +20,10 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/remote/spool"
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/shelltext"
 )
 
-// DistVariable is the environment variable that names a directory of release archives, for hosts on other platforms.
+// DistVariable is the environment variable that names a directory of release archives or binaries, for hosts on other platforms.
 const DistVariable = "SETTLE_DIST_DIR"
 
 // Programs finds a suitable settle binary for each host. Each binary is read once.
@@ -34,7 +35,7 @@ type Programs struct {
 	others map[platform]func() (*program, error)
 }
 
-// NewPrograms returns a Programs that offers the running binary, and the release archives for version in dist, which may be
+// NewPrograms returns a Programs that offers the running binary, and the archives or binaries for version in dist, which may be
 // "". It starts hashing the running binary in the background, which is faster than a login. project is the directory sent
 // to the hosts.
 func NewPrograms(version, dist, project string) *Programs {
@@ -102,7 +103,7 @@ func readOwn(project string) (*program, error) {
 	return newProgram(read, info.Size(), digest), err
 }
 
-// archive returns the base name of a platform's release archive, as written by .packaging/build.
+// archive returns the base name of a platform's release archive, as written by .packaging/build. A plain binary has the same name.
 func (p *Programs) archive(of platform) string {
 	return fmt.Sprintf("settle_%s_%s_%s", p.version, of.os, of.arch)
 }
@@ -112,9 +113,8 @@ func (p *Programs) fromDist(of platform) (*program, error) {
 	if p.others[of] == nil {
 		p.others[of] = sync.OnceValues(func() (*program, error) {
 			data, hash := &spool.Spool{}, sha256.New()
-			err := copyFromArchive(io.MultiWriter(data, hash), filepath.Join(p.dist, p.archive(of)+".tar.gz"), p.archive(of)+"/bin/settle")
-			if err != nil {
-				return nil, fmt.Errorf("read %s.tar.gz in %s (%s): %w", p.archive(of), p.dist, DistVariable, model.WithoutPath(err))
+			if err := p.copyFromDist(io.MultiWriter(data, hash), of); err != nil {
+				return nil, err
 			}
 			return newProgram(data.Reader, data.Size(), hex.EncodeToString(hash.Sum(nil))), nil
 		})
@@ -122,6 +122,52 @@ func (p *Programs) fromDist(of platform) (*program, error) {
 	read := p.others[of]
 	p.mu.Unlock()
 	return read()
+}
+
+// copyFromDist writes a platform's binary to w, from the release archive or, if there is none, from a plain file.
+func (p *Programs) copyFromDist(w io.Writer, of platform) error {
+	name := p.archive(of) + ".tar.gz"
+	err := copyFromArchive(w, filepath.Join(p.dist, name), p.archive(of)+"/bin/settle")
+	if errors.Is(err, os.ErrNotExist) {
+		name = p.archive(of)
+		err = copyFromFile(w, filepath.Join(p.dist, name))
+	}
+	switch {
+	case errors.Is(err, os.ErrNotExist):
+		return fmt.Errorf("%s (%s) has neither %s.tar.gz nor %[3]s; %s", p.dist, DistVariable, name, p.adviseBuild(of))
+	case err != nil:
+		return fmt.Errorf("read %s in %s (%s): %w", name, p.dist, DistVariable, model.WithoutPath(err))
+	}
+	return nil
+}
+
+// adviseBuild returns the advice to build a platform's binary where copyFromDist finds it.
+func (p *Programs) adviseBuild(of platform) string {
+	output := `"$` + DistVariable + `"/` + p.archive(of)
+	if dir, err := filepath.Abs(p.dist); err == nil && p.dist != "" { // the build runs in another directory
+		output = shelltext.Quote(filepath.Join(dir, p.archive(of)))
+	}
+	return fmt.Sprintf("to build the binary, run this in a checkout of settle %s: CGO_ENABLED=0 GOOS=%s GOARCH=%s go build -ldflags='-s -w' -o %s ./cmd/settle",
+		p.version, of.os, of.arch, output)
+}
+
+// copyFromFile writes a binary to w.
+func copyFromFile(w io.Writer, path string) error {
+	switch info, err := os.Stat(path); {
+	case err != nil:
+		return err
+	case !info.Mode().IsRegular() || info.Size() == 0: // the host's shell would run an empty file as a script
+		return errors.New("it is not a binary; replace it with the binary or the release archive")
+	case info.Size() > bounded.Data:
+		return fmt.Errorf("it is larger than %d MiB", bounded.Data>>20)
+	}
+	file, err := os.Open(path)
+	if err != nil {
+		return err
+	}
+	defer file.Close()
+	_, err = io.Copy(w, file)
+	return err
 }
 
 // copyFromArchive writes one entry of a tar.gz to w.
@@ -153,7 +199,7 @@ func copyFromArchive(w io.Writer, path, name string) error {
 }
 
 // start launches settle on a host. It tries the running binary, then an installed binary of the same version, then a
-// release archive. system is the host description that start.sh printed.
+// binary from SETTLE_DIST_DIR. system is the host description that start.sh printed.
 func (p *Programs) start(c *conn, system []string) error {
 	host, err := parsePlatform(system[0], system[1])
 	if err != nil {
@@ -173,8 +219,8 @@ func (p *Programs) start(c *conn, system []string) error {
 	case s.refusal != "":
 		return fmt.Errorf("the program does not run there (%s); if its file system is noexec, install settle %s on the host", s.refusal, p.version)
 	}
-	return fmt.Errorf("the host is %s/%s, and this settle is for %s/%s: install settle %s there, or set %s to a directory with %s.tar.gz of that release",
-		host.os, host.arch, runtime.GOOS, runtime.GOARCH, p.version, DistVariable, p.archive(host))
+	return fmt.Errorf("the host is %s/%s, and this settle is for %s/%s: install settle %s there, or set %s to a directory with %s.tar.gz of that release, or with the binary; %s",
+		host.os, host.arch, runtime.GOOS, runtime.GOARCH, p.version, DistVariable, p.archive(host), p.adviseBuild(host))
 }
 
 // starter sends commands to start.sh until settle is running or an error occurs.
