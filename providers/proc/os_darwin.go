@@ -3,6 +3,7 @@ package proc
 import (
 	"os"
 	"os/signal"
+	"slices"
 	"syscall"
 	"time"
 	"unsafe"
@@ -10,6 +11,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/providers/internal/bash32"
 )
 
 // childAttributes returns the attributes of a child: a session of its own without
@@ -63,7 +65,7 @@ func hasExited(pid int) bool {
 }
 
 func forkExec(program string, argv []string, attr *syscall.ProcAttr) (int, error) {
-	return syscall.ForkExec(program, argv, attr)
+	return syscall.ForkExec(program, bash32.EscapeBraces(argv), attr)
 }
 
 func forkUmask(umask int, program string, argv []string, attr *syscall.ProcAttr) (int, error) {
@@ -108,19 +110,53 @@ func signalEscaped(int, string, syscall.Signal) {}
 // macOS the system does not tell.
 func describeHolders(int) string { return "a process" }
 
-// StartTime returns when a process started: not known here.
-func StartTime(int) (uint64, bool) { return 0, false }
-
-func isDeadOrReused(pid int, _ uint64) bool {
+// StartTime returns when a process started, in microseconds since 1970. The kernel sets the time at the fork, and keeps it
+// across an exec.
+func StartTime(pid int) (uint64, bool) {
 	p, err := unix.SysctlKinfoProc("kern.proc.pid", pid)
-	return err == nil && p.Proc.P_stat == zombie
+	if err != nil {
+		return 0, false
+	}
+	return startOf(p), true
+}
+
+func startOf(p *unix.KinfoProc) uint64 { return uint64(p.Proc.P_starttime.Nano() / 1000) }
+
+// isDeadOrReused reports whether an existing pid belongs to a process that has ended, or that started at another time than
+// start (0: unknown).
+func isDeadOrReused(pid int, start uint64) bool {
+	p, err := unix.SysctlKinfoProc("kern.proc.pid", pid)
+	if err != nil {
+		return false
+	}
+	return p.Proc.P_stat == zombie || start != 0 && startOf(p) != start
 }
 
 // hasProcfs reports that there is no /proc.
 func hasProcfs() bool { return false }
 
-// findRemains returns 0: the environment of other processes cannot be read here.
-func findRemains(model.StrayProcess) int { return 0 }
+// findRemains returns a process in the session of a stray whose own process is gone, or a process with the tag of another
+// attempt. It returns 0 if there is none.
+func findRemains(stray model.StrayProcess) int {
+	// The id of a session is not given to a new process while the session has members.
+	start, isTaken := StartTime(stray.PID)
+	isReused := isTaken && start != stray.Start
+	hasSession := stray.PID > 0 && stray.Boot == BootID() && !isReused
+	all, _ := unix.SysctlKinfoProcSlice("kern.proc.all") // without a list, nothing is found
+	for i := range all {
+		pid := int(all[i].Proc.P_pid)
+		if pid == 0 || pid == os.Getpid() || all[i].Proc.P_stat == zombie { // to getsid, 0 means the caller
+			continue
+		}
+		if session, err := unix.Getsid(pid); hasSession && err == nil && session == stray.PID {
+			return pid
+		}
+		if slices.ContainsFunc(readTags(pid), stray.IsOfOtherAttempt) {
+			return pid
+		}
+	}
+	return 0
+}
 
 // BootID returns the id of this boot, "" where the system does not say.
 func BootID() string {

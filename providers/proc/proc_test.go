@@ -240,7 +240,7 @@ func TestStartedGetsTheProcess(t *testing.T) {
 
 func TestZombieIsNotAlive(t *testing.T) {
 	t.Parallel()
-	cmd := exec.Command("/bin/true")
+	cmd := exec.Command("true")
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
 	}

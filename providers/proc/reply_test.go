@@ -80,7 +80,11 @@ func TestReplyBesideAChildThatHoldsThePipe(t *testing.T) {
 	if err != nil || string(exit.Reply) != "reply\n" {
 		t.Errorf("reply %q, error %v", exit.Reply, err)
 	}
-	if len(exit.Warnings) != 1 || !strings.Contains(exit.Warnings[0], "sleep (pid ") {
+	holder := "a process"
+	if hasProcfs() {
+		holder = "sleep (pid "
+	}
+	if len(exit.Warnings) != 1 || !strings.Contains(exit.Warnings[0], holder) {
 		t.Errorf("warnings %q", exit.Warnings)
 	}
 	if p, err := os.FindProcess(child); err != nil || p.Signal(syscall.Signal(0)) != nil {

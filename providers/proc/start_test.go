@@ -6,6 +6,7 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"syscall"
 	"testing"
@@ -88,9 +89,9 @@ func TestStartErrors(t *testing.T) {
 		{"an odd name", model.Command{Argv: []string{"./odd name\x1b"}}, `"D/odd name\x1b" is empty or cannot be read: not a program the kernel can run`},
 		{"a NUL byte", model.Command{Argv: []string{"/bin/echo", "a\x00b"}}, "/bin/echo: an argument or an environment value holds a NUL byte, which no process can be given"},
 		{"too long", model.Command{Argv: []string{"/bin/echo", strings.Repeat("x", 3<<20)}}, "/bin/echo: the arguments and the environment are longer than the system allows"},
-		{"cwd missing", model.Command{Argv: []string{"/bin/true"}, Dir: "/no/such"}, "cwd /no/such does not exist"},
-		{"cwd below a file", model.Command{Argv: []string{"/bin/true"}, Dir: dir + "/plain/x"}, "cwd D/plain/x is not a directory"},
-		{"cwd a file", model.Command{Argv: []string{"/bin/true"}, Dir: dir + "/plain"}, "cwd D/plain is not a directory"},
+		{"cwd missing", model.Command{Argv: []string{"/bin/echo"}, Dir: "/no/such"}, "cwd /no/such does not exist"},
+		{"cwd below a file", model.Command{Argv: []string{"/bin/echo"}, Dir: dir + "/plain/x"}, "cwd D/plain/x is not a directory"},
+		{"cwd a file", model.Command{Argv: []string{"/bin/echo"}, Dir: dir + "/plain"}, "cwd D/plain is not a directory"},
 		{"cwd missing comes before a program that is", model.Command{Argv: []string{"./x"}, Dir: "/no/such"}, "cwd /no/such does not exist"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
@@ -180,6 +181,9 @@ func TestSearchPathSelectsProgram(t *testing.T) {
 // TestBusyProgramIsRetried: a program that is still open for writing is waited for, a little.
 func TestBusyProgramIsRetried(t *testing.T) {
 	t.Parallel()
+	if runtime.GOOS != "linux" {
+		t.Skip("only Linux refuses to start a program that is open for writing")
+	}
 	file := filepath.Join(t.TempDir(), "tool")
 	copyFile(t, "/bin/echo", file)
 	w, err := os.OpenFile(file, os.O_WRONLY, 0)

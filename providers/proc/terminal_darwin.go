@@ -18,22 +18,22 @@ func listRelatives(tag string) (found []relative) {
 	own := unix.Getpgrp()
 	for i := range all {
 		p := &all[i]
-		r := relative{pid: int(p.Proc.P_pid), parent: int(p.Eproc.Ppid), group: int(p.Eproc.Pgid), start: uint64(p.Proc.P_starttime.Nano())}
+		r := relative{pid: int(p.Proc.P_pid), parent: int(p.Eproc.Ppid), group: int(p.Eproc.Pgid), start: startOf(p)}
 		if p.Proc.P_stat != zombie && r.pid != os.Getpid() {
-			r.isMarked = r.group == own && hasTag(r.pid, tag)
+			r.isMarked = r.group == own && slices.Contains(readTags(r.pid), tag)
 			found = append(found, r)
 		}
 	}
 	return found
 }
 
-// hasTag reports whether SETTLE_RUN_ID of a process has the tag. The system hides the environment of some processes.
-func hasTag(pid int, tag string) bool {
+// readTags returns the words in SETTLE_RUN_ID of a process. The system hides the environment of some processes.
+func readTags(pid int) []string {
 	block, _ := unix.SysctlRaw("kern.procargs2", pid) // the arguments and the environment
 	for entry := range bytes.SplitSeq(block, []byte{0}) {
 		if words, ok := bytes.CutPrefix(entry, []byte("SETTLE_RUN_ID=")); ok {
-			return slices.Contains(strings.Fields(string(words)), tag)
+			return strings.Fields(string(words))
 		}
 	}
-	return false
+	return nil
 }

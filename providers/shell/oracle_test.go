@@ -4,11 +4,13 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/providers/internal/bash32"
 )
 
 // shells are those of this machine, each with the words that a text is appended to.
@@ -29,7 +31,11 @@ func shells(t testing.TB) [][]string {
 // run gives a text to a shell, and returns all that it prints to standard output.
 func run(t *testing.T, shell []string, text string) string {
 	t.Helper()
-	cmd := exec.Command(shell[0], append(slices.Clone(shell[1:]), text)...)
+	argv := append(slices.Clone(shell), text)
+	if runtime.GOOS == "darwin" { // as package proc starts it
+		argv = bash32.EscapeBraces(argv)
+	}
+	cmd := exec.Command(argv[0], argv[1:]...)
 	cmd.Dir, cmd.Env = t.TempDir(), []string{"PATH=" + os.Getenv("PATH"), "HOME=/home/me"}
 	out, err := cmd.Output()
 	if err != nil {
