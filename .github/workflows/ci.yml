@@ -82,6 +82,9 @@ jobs:
         with: {go-version: "1.26", check-latest: true}
       - run: go build ./... && go vet ./...
       - run: go run ./cmd/settle apply manifests/examples/hello.yaml
+      # The whole suite needs Linux.
+      - run: go test -vet=off ./model/... ./manifests/... ./providers/{proc,posix,shell,inputs,journal,internal/bash32} ./resources/{exec,provision}
+      - run: go test -vet=off ./cmd/settle/scripts -run 'Scripts/prune_case$' # this runner's disk ignores case
   advice: # it may fail without a change of ours, when a new vulnerability is published
     runs-on: ubuntu-24.04
     timeout-minutes: 15
