@@ -57,7 +57,7 @@ var environmentVariables = []manpage.Entry{
 	{Name: "SETTLE_TIMER", Meaning: "marks an apply as that of a timer, for cron and other schedulers"},
 	{Name: "SETTLE_SSH", Meaning: "shell text that replaces the command ssh for --ssh and --hosts"},
 	{Name: "SETTLE_HOST", Meaning: "settle sets it for before and after of a rollout: the name of the host"},
-	{Name: "SETTLE_DIST_DIR", Meaning: "a directory with the archives of this release, for hosts of another system or architecture"},
+	{Name: "SETTLE_DIST_DIR", Meaning: "a directory with the archives or binaries of this release, for hosts of another system or architecture"},
 	{Name: "SETTLE_LARGE_MANIFEST", Meaning: "not empty: a manifest may take ten times the usual time and memory to load"},
 	{Name: "SETTLE_GET_MANY", Meaning: "off: settle asks the program of a type for each resource singly. compare: it asks both ways, and fails where the answers differ"},
 	{Name: "SETTLE_TEST_BEAT", Meaning: "for tests: the interval of the heartbeat over ssh, from which all waits for a new login follow"},
