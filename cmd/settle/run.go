@@ -36,7 +36,7 @@ func (a *app) newJob(m mode.Mode, report reportFlags, f runFlags, s selectFlags,
 		Verbose: a.Verbose, EnvironSecrets: a.environSecrets,
 	}}
 	if report.CI == "none" {
-		a.escapeLoggingCommands(nil)
+		a.allowLoggingCommands()
 	}
 	j.Terminal = a.newTerminal(&j.Request, report)
 	return j

@@ -124,6 +124,7 @@ func (a *app) newGuestApp(link *server.Link, g *server.Guest) *app {
 	b.err.SetLevel(a.err.GetLevel())  // Quiet above only turns off progress, which the controller shows
 	b.signals.StopWaiting = func() {} // writes to link never block a run for long
 	b.findEnvironSecrets(g.SendEnvironSecrets)
+	b.environSecrets.Add(g.EnvironSecrets...)
 	return b
 }
 

@@ -1,6 +1,7 @@
 package checkout
 
 import (
+	"context"
 	"errors"
 	"path/filepath"
 	"slices"
@@ -27,6 +28,7 @@ const (
 	GapUnsafe     GapKind = "unsafe"     // git refuses the checkout, because another user owns it
 	GapUnreadable GapKind = "unreadable" // git is missing, or fails for another reason
 	GapOther      GapKind = "other"      // the input is in a repository that is not a submodule of the manifest's repository
+	GapOuter      GapKind = "outer"      // the input is in a repository that contains the manifest's repository
 	GapUnrecorded GapKind = "unrecorded" // the input is in a submodule whose commit the checkout does not record
 )
 
@@ -42,9 +44,9 @@ func newGapFinder(m *model.Manifest, top string) gapFinder {
 }
 
 // find returns the Gap of p, which matches the given files of the checkout. What the manifest generates has no Gap.
-func (g gapFinder) find(p inputPattern, matched []*file) Gap {
+func (g gapFinder) find(ctx context.Context, p inputPattern, matched []*file) Gap {
 	base := filepath.Join(g.top, p.base)
-	for _, gap := range g.listCandidates(p, matched) {
+	for _, gap := range g.listCandidates(ctx, p, matched) {
 		affected := p.declaredBase
 		if below, err := filepath.Rel(base, gap.Dir); err == nil && filepath.IsLocal(below) {
 			affected = filepath.Join(affected, below)
@@ -58,7 +60,7 @@ func (g gapFinder) find(p inputPattern, matched []*file) Gap {
 }
 
 // listCandidates returns the gaps of p, including those of generated files.
-func (g gapFinder) listCandidates(p inputPattern, matched []*file) (gaps []Gap) {
+func (g gapFinder) listCandidates(ctx context.Context, p inputPattern, matched []*file) (gaps []Gap) {
 	if g.failure != nil && !p.isOutside() {
 		if failure, ok := errors.AsType[*git.Failure](g.failure); ok && failure.IsUnsafe() {
 			return []Gap{{Kind: GapUnsafe, Dir: g.top}}
@@ -66,9 +68,7 @@ func (g gapFinder) listCandidates(p inputPattern, matched []*file) (gaps []Gap) 
 		return []Gap{{Kind: GapUnreadable, Dir: g.top, Error: g.failure.Error()}}
 	}
 	if len(matched) == 0 { // git lists nothing of an ignored clone
-		if other := git.FindTop(filepath.Join(g.top, p.base)); other != "" && other != g.top {
-			return []Gap{{Kind: GapOther, Dir: other}}
-		}
+		return g.findOtherRepository(ctx, filepath.Join(g.top, p.base))
 	}
 	for _, f := range matched {
 		switch {
@@ -79,6 +79,21 @@ func (g gapFinder) listCandidates(p inputPattern, matched []*file) (gaps []Gap) 
 		}
 	}
 	return gaps
+}
+
+// findOtherRepository returns a Gap if path is in another repository, which does not ignore it.
+func (g gapFinder) findOtherRepository(ctx context.Context, path string) []Gap {
+	other := git.FindTop(path)
+	if other == "" || other == g.top {
+		return nil
+	}
+	if _, err := git.In(other).Run(ctx, "check-ignore", "--quiet", path); err == nil {
+		return nil
+	}
+	if disk.IsWithin(g.top, other) {
+		return []Gap{{Kind: GapOuter, Dir: other}}
+	}
+	return []Gap{{Kind: GapOther, Dir: other}}
 }
 
 // isGenerated reports whether the `generates` of one command covers all that p matches.

@@ -81,7 +81,7 @@ func SumInputs(ctx context.Context, m *model.Manifest, dir string) map[string]In
 			matched = slices.DeleteFunc(slices.Clone(files), func(f *file) bool { return !p.matches(f) })
 			sums = sumFiles(matched)
 		}
-		if sums.Gap = gaps.find(p, matched); sums != (InputSums{}) {
+		if sums.Gap = gaps.find(ctx, p, matched); sums != (InputSums{}) {
 			all[written] = sums
 		}
 	}

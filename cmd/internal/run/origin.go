@@ -3,6 +3,7 @@ package run
 import (
 	"context"
 	"errors"
+	"maps"
 
 	"github.com/settle-cm/settle/cmd/internal/health/timer"
 	"github.com/settle-cm/settle/cmd/internal/mode"
@@ -15,7 +16,9 @@ import (
 // newLockHolder returns the lock holder record for this process, including the run's origin (commit, user, timer) for the
 // history.
 func (j *Request) newLockHolder(ctx context.Context, l *scope.Project) journal.Holder {
-	h := state.DescribeProcess(l.Report.Run, l.Report.Started, j.Labels)
+	labels := maps.Clone(j.Labels)
+	j.EnvironSecrets.RedactData(&labels)
+	h := state.DescribeProcess(l.Report.Run, l.Report.Started, labels)
 	h.IsPartial, h.IsTask = !j.Selection.SelectsAll(), j.Task != nil
 	if l.Guest != nil {
 		visitor := l.FindCheckout(ctx)

@@ -95,6 +95,8 @@ func explainGap(gap checkout.Gap) (cause, remedy string) {
 	case checkout.GapOther:
 		return gap.Dir + " is not the manifest's git repository",
 			"move the manifest into that repository, or add that repository as a submodule"
+	case checkout.GapOuter:
+		return gap.Dir + " is not the manifest's git repository", "move the manifest into that repository"
 	case checkout.GapUnrecorded:
 		return "the submodule " + gap.Dir + " is at a commit that the project does not record",
 			"record it with git add, or run git submodule update"

@@ -259,7 +259,7 @@ func (r *Run) completeRequest(n int, request *wire.Request, earlier *runinfo.Ear
 	request.Beat = r.Dialer.Beat
 	request.HasNextLogin = r.Hosts[n].Next != ""
 	request.RebootTimeout = r.RebootTimeout
-	request.JobLog = r.JobLog
+	request.JobLog, request.EnvironSecrets = r.JobLog, listSentSecrets(request)
 	request.Earlier = earlier
 	if earlier != nil { // the host recorded the --refresh flags before the reboot
 		request.Args = slices.DeleteFunc(slices.Clone(request.Args), func(arg string) bool { return strings.HasPrefix(arg, "--refresh=") })

@@ -70,6 +70,8 @@ type Request struct {
 	Earlier       *runinfo.Earlier `json:"earlier"` // nil unless the apply resumes after a reboot
 
 	JobLog runinfo.LogOptions `json:"job_log"` // from the controller's environment, not the host's
+	// EnvironSecrets are the values of the controller's variables such as NPM_TOKEN that this request contains anyway.
+	EnvironSecrets []string `json:"environ_secrets,omitempty"`
 
 	Beat     Beat           `json:"beat"`
 	Checkout model.Checkout `json:"checkout"`
