@@ -205,7 +205,7 @@ func (s *Supervisor) keep(h *holdState) *undo.Hold {
 		return h.found
 	case h.strict != nil: // only a run that could detect the lockout may end the hold
 		return h.found
-	case s.isRetrying(h) && !h.hasPassedRetry:
+	case s.isRetrying(h) && !h.hasPassedRetry, s.isKeptByDependent(h):
 		return s.keepRetried(h)
 	case s.isLiftedButUnapplied(h):
 		return h.found

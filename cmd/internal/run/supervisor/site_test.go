@@ -36,6 +36,8 @@ var declarations = map[string]string{
 	"seed":    "exec: [seed: {command: 'true', refreshonly: true, subscribe: file#motd, undo: skip, pins: [file#conf]}]",
 	"failing": "exec: [deploy: {command: 'false', ignore_failure: $V, undo: skip}]",
 	"deploy":  "exec: [deploy: {command: [sh, -c, 'printf $V >copy'], unless: grep -q $V copy, undo: rm copy}]",
+	"picky":   "exec: [reload: {command: grep -qv typo conf, refreshonly: true, subscribe: file#conf, ignore_failure: $V, undo: again}]",
+	"smoke":   "exec: [smoke: {command: 'false', require: exec#reload, undo: skip}]",
 	"mkdir":   "exec: [mkdir: {command: 'true', before: file#conf, undo: skip}]",
 }
 

@@ -10,8 +10,8 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// A sticky hold stays if its fix is rolled back, or if a held resource fails without `ignore_failure`. If the hold ended,
-// reverting the fix would deploy the rolled-back release again.
+// A sticky hold stays if its fix is rolled back, or if a held resource or a dependent fails without `ignore_failure`.
+// If the hold ended, reverting the fix would deploy the rolled-back release again.
 
 const againFlagGiven = "--again was given"
 
@@ -48,6 +48,12 @@ func (s *Supervisor) hasAppliedFix(ctx context.Context, h *holdState) bool {
 		return false
 	}
 	return !slices.ContainsFunc(s.run.Walked.Results, func(o model.Result) bool { return o.Blocks() && h.found.Concerns(&o) })
+}
+
+// isKeptByDependent reports whether h is sticky, and a dependent of a held resource has failed. This also applies
+// without a retry: after a failed reload, the next apply finds that no held resource needs a change, and fails again.
+func (s *Supervisor) isKeptByDependent(h *holdState) bool {
+	return h.found.IsSticky && h.found.HasFailedDependent(s.run.Project.Whole, s.run.Walked.Results)
 }
 
 // finishRetries ends each sticky hold whose retry has succeeded. failures are the holds of this run's failed changes.

@@ -9,6 +9,7 @@ const (
 	repeated = " | site conf=good2 motd=b"
 	deployed = "site conf=good deploy=v1 | site conf=good deploy=v2 | undo --sticky | "
 	pruned   = "site conf=good extra=a | site conf=good | undo --sticky | "
+	mistyped = released + "conf=typo motd=a picky=false --again"
 
 	stillHeld = "conf=good1 motd=a; held file#conf, file#motd"
 )
@@ -24,6 +25,9 @@ func TestWhatEndsAStickyHold(t *testing.T) {
 			"--again, although a held command fails with ignore_failure",
 			deployed + "site conf=good failing=true --again | site conf=good deploy=v2", "conf=good copy=v2",
 		},
+		{"--again, although an unrelated command fails", released + "conf=good3 motd=b fail --again" + repeated, "conf=good2 motd=b"},
+		{"--again, although a dependent fails with ignore_failure", released + "conf=typo motd=a picky=true --again" + repeated, "conf=good2 motd=b"},
+		{"a reload that succeeds in the next apply", mistyped + " | conf=typo motd=a reload" + repeated, "conf=good2 motd=b"},
 		{"declaring a removed resource again", pruned + "site conf=good extra=a | site conf=good", "conf=good"},
 		{
 			"--again with --only, for the selected resource alone", released + "site conf=good2 motd=b --again --only=file#motd" + repeated,
@@ -49,6 +53,15 @@ func TestWhatKeepsAStickyHold(t *testing.T) {
 			"a higher again with --only for another resource",
 			released + "site conf=good2 motd=b extra=a again=1 --only=file#extra | site conf=good2 motd=b extra=a again=1",
 			"conf=good1 extra=a motd=a; held file#conf, file#motd",
+		},
+		{"a fix whose reload fails", mistyped + " | conf=good2 motd=b", "conf=typo motd=a; held file#conf, file#motd"},
+		{
+			"a reload that fails again in the next apply", mistyped + " | conf=typo motd=a picky=false | conf=good2 motd=b",
+			"conf=typo motd=a; held file#conf, file#motd",
+		},
+		{
+			"a higher again, if an indirect dependent fails", released + "conf=good3 motd=a reload smoke again=1 | conf=good2 motd=b again=1",
+			"conf=good3 motd=a; held file#conf, file#motd",
 		},
 		{"a fix that fails", deployed + "site conf=good failing=false --again | site conf=good deploy=v2", "conf=good; held exec#deploy"},
 		{

@@ -10,15 +10,34 @@ import (
 // listDownstream returns the ids of the resources that match isChosen, and of all their direct and indirect dependents
 // except commands with `on_request`.
 func listDownstream(whole *model.Manifest, isChosen func(id string) bool) (ids []string) {
-	follows := make([]bool, len(whole.Resources))
+	follows := markDownstream(whole, isChosen)
 	for _, n := range whole.Order {
-		r := &whole.Resources[n]
-		follows[n] = isChosen(r.ID()) || slices.ContainsFunc(r.Upstream, func(e model.Edge) bool { return follows[e.On] })
-		if follows[n] && (!r.OnRequest || isChosen(r.ID())) {
+		if r := &whole.Resources[n]; follows[n] && (!r.OnRequest || isChosen(r.ID())) {
 			ids = append(ids, r.ID())
 		}
 	}
 	return ids
+}
+
+// markDownstream reports for each resource whether it matches isChosen, or depends directly or indirectly on a match.
+func markDownstream(whole *model.Manifest, isChosen func(id string) bool) []bool {
+	follows := make([]bool, len(whole.Resources))
+	for _, n := range whole.Order {
+		r := &whole.Resources[n]
+		follows[n] = isChosen(r.ID()) || slices.ContainsFunc(r.Upstream, func(e model.Edge) bool { return follows[e.On] })
+	}
+	return follows
+}
+
+// HasFailedDependent reports whether a resource that depends on a held resource has failed without `ignore_failure`.
+func (h *Hold) HasFailedDependent(whole *model.Manifest, results []model.Result) bool {
+	isDependent := map[string]bool{}
+	for n, follows := range markDownstream(whole, h.HasChange) {
+		isDependent[whole.Resources[n].ID()] = follows
+	}
+	return slices.ContainsFunc(results, func(o model.Result) bool {
+		return o.Status == model.Failed && !o.Ignored && isDependent[o.ID]
+	})
 }
 
 // Select returns the part of the manifest to plan in order to decide whether the hold ends: the held resources, their
