@@ -200,7 +200,7 @@ func NewTable(w World) Table {
 	for i := range types {
 		types[i] = sources.watch(exec.WithGuards(watchSSHD(survey.NoteRewritten(withTraits(types[i])), daemons.SSHD, sshdAdviser{env, accounts}), commands))
 	}
-	runner := programs.New(pinned.export(env), w.Environ)
+	runner := programs.New(pinned.export(env), w.Environ, w.Run)
 	runner.Logins = user.SingleKeys{Env: env, DB: accounts}
 	for i := range types {
 		types[i] = runner.WatchWriters(types[i])

@@ -74,7 +74,7 @@ func (r *resource) tellMoment(ask model.Ask) (env []string) {
 	if ask.IsHeld {
 		env = append(env, "SETTLE_HELD=1")
 	}
-	if watches.find(r.object).excusesRestarts {
+	if r.watches.find(r.object).excusesRestarts {
 		env = append(env, "SETTLE_WATCHED=1")
 	}
 	if len(ask.Reached) > 0 {

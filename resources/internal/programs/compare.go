@@ -170,7 +170,7 @@ func (r *resource) prepare(c *change, ask model.Ask) {
 		c.Read = []string{verbGet} // a dependency may change anything that `get` reads
 	}
 	c.Make = func(ctx context.Context, stage model.Stage, effect *model.Effect) (err error) {
-		watches.beginChange(r.object, c.Action)
+		r.watches.beginChange(r.object, c.Action)
 		if sets {
 			err = r.converge(ctx, stage, effect, c)
 		}
@@ -180,7 +180,7 @@ func (r *resource) prepare(c *change, ask model.Ask) {
 			err = r.act(ctx, stage, effect, verbRefresh, c)
 		}
 		if err == nil && r.TellsHealth {
-			watches.endChange(r.object)
+			r.watches.endChange(r.object)
 		}
 		return err
 	}

@@ -21,7 +21,6 @@ import (
 	"github.com/settle-cm/settle/model/secret"
 	"github.com/settle-cm/settle/providers/proc"
 	"github.com/settle-cm/settle/resources"
-	"github.com/settle-cm/settle/resources/internal/programs"
 )
 
 func TestMain(m *testing.M) {
@@ -63,6 +62,7 @@ type row struct {
 	declared string // the properties of thing#a
 	others   string // more resources of the type, such as "b: {color: red}"
 	rest     string // the end of the manifest
+	run      string // the id of each run; a new id by default
 	noState  bool
 	environ  []string
 
@@ -95,7 +95,6 @@ func runRows(t *testing.T, steps func(*fixture), rows []row) {
 		t.Run(r.name, func(t *testing.T) {
 			f := &fixture{row: r, t: t, dir: t.TempDir()}
 			t.Chdir(f.dir)
-			t.Cleanup(programs.ResetWatches) // all rows use the object thing#a
 			steps(f)
 			calls, _ := os.ReadFile(f.dir + "/calls")
 			got := strings.ReplaceAll(f.transcript.String(), f.dir, "DIR") + "calls: [" + strings.TrimSuffix(string(calls), ";") + "]"
@@ -144,7 +143,7 @@ func (f *fixture) read(things string) error {
 	f.write("types/thing/type.yaml", edition+"program: thing.sh\nvars: "+cmp.Or(f.vars, usualVars)+"\n"+f.typeKeys)
 	f.write("types/thing/thing.sh", fmt.Sprintf(script, cmp.Or(f.after, f.get, ":"), cmp.Or(f.get, ":"), f.set, f.verb))
 	secrets, _ := secret.New([]string{"hunter22"})
-	world := resources.World{Run: rand.Text(), Environ: f.environ, Redact: secrets.Stream}
+	world := resources.World{Run: cmp.Or(f.run, rand.Text()), Environ: f.environ, Redact: secrets.Stream}
 	if !f.noState {
 		world.StateDir = f.dir + "/state"
 		f.must(os.MkdirAll(world.StateDir, 0o700))

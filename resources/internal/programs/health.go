@@ -42,8 +42,14 @@ type watchList struct {
 	byObject map[model.Object]watch
 }
 
-// watches is global, because each pass of a run, and its undo, builds new type values.
-var watches = watchList{byObject: map[model.Object]watch{}}
+// watchesByRun maps a run id to its *watchList. It is global, because each pass of a run, and its undo, builds a new
+// Runner. Each manifest of an apply has its own run id.
+var watchesByRun sync.Map
+
+func findWatches(run string) *watchList {
+	list, _ := watchesByRun.LoadOrStore(run, &watchList{byObject: map[model.Object]watch{}})
+	return list.(*watchList)
+}
 
 func (l *watchList) find(o model.Object) watch {
 	l.mu.Lock()
@@ -88,7 +94,7 @@ func (k *kind) readSigns(ctx context.Context) (signs []model.Sign) {
 	for _, id := range slices.Sorted(maps.Keys(k.judged)) {
 		r := k.judged[id]
 		sign, hasSign := r.watchHealth(ctx)
-		watches.noteSign(r.object, sign, hasSign)
+		r.watches.noteSign(r.object, sign, hasSign)
 		if hasSign {
 			signs = append(signs, sign)
 		}
@@ -99,7 +105,7 @@ func (k *kind) readSigns(ctx context.Context) (signs []model.Sign) {
 // watchHealth polls `health` until it passes or times out. An unchanged object is queried once, immediately. Deadlines
 // count from the change, so the waits of several objects overlap, and a second call does not wait.
 func (r *resource) watchHealth(ctx context.Context) (_ model.Sign, hasSign bool) {
-	w := watches.find(r.object)
+	w := r.watches.find(r.object)
 	next, end := w.changed.Add(watchTime), w.changed.Add(recoveryTime)
 	if !w.wasSteady { // verification retries only objects that were healthy before
 		end = end.Add(model.DefaultPatience)

@@ -40,6 +40,7 @@ type Runner struct {
 	Logins user.SingleKeys // lockout checks for the authorized_key type
 
 	env     *kit.Env
+	watches *watchList
 	environ []string // settle's own environment
 	writers sync.Map // path → []writer
 	kinds   sync.Map // for undo: folderName → *kind
@@ -47,8 +48,10 @@ type Runner struct {
 	evaluating sync.Mutex // serializes calls of Defaults, which share one evaluator
 }
 
-// New returns a Runner for one run.
-func New(env *kit.Env, environ []string) *Runner { return &Runner{env: env, environ: environ} }
+// New returns a Runner for the run with the given id.
+func New(env *kit.Env, environ []string, run string) *Runner {
+	return &Runner{env: env, watches: findWatches(run), environ: environ}
+}
 
 // kind is a script type, with its state during one run.
 type kind struct {

@@ -144,6 +144,20 @@ func TestRestartsAreExcusedUnlessTheObjectWasDown(t *testing.T) {
 	})
 }
 
+func TestRecordedHealthBelongsToOneRun(t *testing.T) {
+	runRows(t, func(f *fixture) {
+		f.typeKeys, f.get, f.after = "health: true", "absent", "present @note=watched:${SETTLE_WATCHED-no}"
+		f.load()
+		f.thing.ReadSigns(f.t.Context())
+		f.converge(f.loaded[0].Spec)
+		f.transcript.Reset()
+		checkAll(f)
+	}, []row{
+		{name: "a later pass of the same run", run: t.TempDir(), want: "watched:1"},
+		{name: "the next manifest", want: "watched:no"},
+	})
+}
+
 func TestLockOut(t *testing.T) {
 	runRows(t, func(f *fixture) {
 		f.typeKeys = "lockout: true"
