@@ -1,6 +1,7 @@
 package run
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -85,14 +86,34 @@ func (r *run) noteCleanups() {
 		if !closer.IsCloser() || !slices.ContainsFunc(memory.OwedTo(closer), func(o model.OwedRefresh) bool { return o.IsCleanup }) {
 			continue
 		}
-		id := shelltext.Quote(closer.ID())
-		next := "the next apply runs it, and --only " + id + " runs it alone"
-		if closer.Off != "" {
-			next = "it runs once its condition is true"
-		}
-		r.l.Report.Warnings = append(r.l.Report.Warnings, model.Problem{Pos: closer.Pos, ID: closer.ID(), Note: true, IsAlert: true, Advice: model.Advice{
-			Message:    "the cleanup after " + closer.Pair.Opener + " is outstanding",
-			Suggestion: fmt.Sprintf("%s; if you have cleaned up by hand, run settle forget %s", next, id),
-		}})
+		note := newCleanupNote(closer.ID(), closer.Pair.Opener, closer.Off != "")
+		note.Pos = closer.Pos
+		r.l.Report.Warnings = append(r.l.Report.Warnings, note)
 	}
+}
+
+// noteStoredCleanups is noteCleanups for settle undo, which has the state but no manifest, and runs no closer.
+func (r *run) noteStoredCleanups() {
+	isNoted := map[string]bool{}
+	for _, o := range r.state.owed() {
+		if o.IsCleanup && !isNoted[o.ID] {
+			isNoted[o.ID] = true
+			note := newCleanupNote(o.ID, cmp.Or(o.By, "its opener"), false) // a lost state names no opener
+			note.File = r.l.Report.Manifest
+			r.l.Report.Warnings = append(r.l.Report.Warnings, note)
+		}
+	}
+}
+
+// newCleanupNote returns the note on an outstanding cleanup. isOff is set if a condition disables the closer.
+func newCleanupNote(closer, opener string, isOff bool) model.Problem {
+	id := shelltext.Quote(closer)
+	next := "the next apply runs it, and --only " + id + " runs it alone"
+	if isOff {
+		next = "it runs once its condition is true"
+	}
+	return model.Problem{ID: closer, Note: true, IsAlert: true, Advice: model.Advice{
+		Message:    "the cleanup after " + opener + " is outstanding",
+		Suggestion: fmt.Sprintf("%s; if you have cleaned up by hand, run settle forget %s", next, id),
+	}}
 }

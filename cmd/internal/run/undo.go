@@ -134,6 +134,7 @@ func (r *run) openRecord(ctx context.Context, q *UndoRequest) (*undo.Record, *ex
 	if refused != nil {
 		return nil, refused
 	}
+	r.noteStoredCleanups()
 	record, refused := findRecord(undo.Locate(store), l, q)
 	if record == nil {
 		r.end.Unwritten = r.state.abandon()

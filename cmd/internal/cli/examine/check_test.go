@@ -75,6 +75,10 @@ func TestWhatIsAFault(t *testing.T) {
 	service := func(form string) model.Question {
 		return model.Question{ID: "service#a", Kind: model.AskService, Unit: "a.service", Form: []byte(form)}
 	}
+	owe := func(isCleanup bool) []model.Record { // since the first run, which began five minutes ago
+		return []model.Record{{Kind: model.RecordOwed, Run: "20260302T115500Z-000001", ID: "exec#up", By: "exec#down", IsCleanup: isCleanup}}
+	}
+	killedInPair := applied{ago: 5 * time.Minute, records: owe(true), isKilled: true}
 	pulled := func(wait time.Duration) refused { return refused{code: exit.Later, waitsSince: noon.Add(-wait)} }
 	for _, c := range []struct {
 		rule string
@@ -106,6 +110,11 @@ func TestWhatIsAFault(t *testing.T) {
 		{"a rejected apply is no fault", events{ok, asks{}, refused{ago: day, code: exit.Stale}}, "0"},
 		{"an apply is running", events{ok, asks{}, applied{ago: time.Hour - time.Second, isRunning: true}}, "0 applying"},
 		{"an apply has run for an hour", events{ok, asks{}, applied{ago: time.Hour, isRunning: true}}, "1 run:stuck@60m applying"},
+		{"a killed run has left a cleanup", events{asks{}, killedInPair}, "1 run:cleanup@5m"},
+		{"a finished run has left a cleanup", events{asks{}, applied{ago: 5 * time.Minute, records: owe(true)}}, "1 run:cleanup@5m"},
+		{"the next apply has not cleaned up yet", events{asks{}, killedInPair, applied{isRunning: true}}, "1 run:cleanup@5m applying"},
+		{"the running apply has opened a pair", events{asks{}, applied{ago: 5 * time.Minute, records: owe(true), isRunning: true}}, "0 applying"},
+		{"a pending refresh is no cleanup", events{asks{}, applied{records: owe(false)}}, "0"},
 		{"a pause is young", events{ok, asks{}, paused{Since: noon.Add(time.Second - day)}}, "0 paused"},
 		{"a pause has an end", events{ok, asks{}, paused{Since: noon.Add(-day), Until: noon.Add(day)}}, "0 paused"},
 		{"a pause without an end is a day old", events{ok, asks{}, paused{Since: noon.Add(-day)}}, "1 run:paused@1440m paused"},

@@ -15,6 +15,7 @@ import (
 // The ids of faults that concern runs. A failed resource uses its own id.
 const (
 	idHeld      = "run:held"
+	idCleanup   = "run:cleanup"
 	idManifest  = "run:manifest"
 	idStuck     = "run:stuck"
 	idPaused    = "run:paused"
@@ -61,6 +62,7 @@ func findRunFaults(store journal.Store, stored *health.Questions, now time.Time)
 	if report := p.readReport(h.Last); report != nil {
 		r.addFailed(report, stored, h.Last.Ended())
 	}
+	r.addCleanups(p.snap.Memory().Owed, h.Running, now)
 	if since := findPullWaitStart(&h); !since.IsZero() && now.Sub(since) >= maxWait {
 		r.add(idPull, since, "the pull waits for the commit that was last applied; push it, or apply the commit of the branch with --older")
 	}
@@ -92,6 +94,25 @@ func (r *runs) addHolds(holds undo.Holds, described []model.SingleHold, now time
 		}
 		r.add(id, now.Add(-model.AgeOfRun(hold.Run, now)), status.DescribeHold()+"; "+advice)
 	}
+}
+
+// addCleanups adds one fault for the cleanups that finished or killed runs have left outstanding. A pair that the
+// running apply has opened is no fault. running may be nil.
+func (r *runs) addCleanups(owed []model.OwedRefresh, running *model.RunRecord, now time.Time) {
+	var closers []string
+	var age time.Duration
+	for _, o := range owed {
+		if o.IsCleanup && (running == nil || o.Since != running.Run) {
+			closers = append(closers, o.ID)
+			age = max(age, model.AgeOfRun(o.Since, now))
+		}
+	}
+	if len(closers) == 0 {
+		return
+	}
+	slices.Sort(closers)
+	r.add(idCleanup, now.Add(-age), "a cleanup is outstanding: "+model.ListPaths(slices.Compact(closers))+
+		"; apply the manifest, or clean up by hand and run settle forget with that id")
 }
 
 // findLastChange returns the end of the last run that changed something or failed, or zero.
