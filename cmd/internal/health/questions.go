@@ -15,6 +15,9 @@ type Questions struct {
 	Name      string // the manifest's identity in the state directory
 	Questions []model.Question
 	Secrets   SecretDigests // digests for redacting secrets in check output
+
+	// addedBy has the id of the run that first stored each check, by check id. settle 0.9 did not store it.
+	addedBy map[string]string
 }
 
 // file is the stored format of Questions. Existing JSON keys must not change.
@@ -28,7 +31,8 @@ type file struct {
 
 type entry struct {
 	model.Question
-	ProgramNumber int `json:"program,omitempty"` // 1-based index into Programs
+	ProgramNumber int    `json:"program,omitempty"` // 1-based index into Programs
+	AddedBy       string `json:"added_by,omitempty"`
 }
 
 // DecodeQuestions parses the output of Encode. It returns nil if text is empty, corrupt or in another format.
@@ -43,8 +47,19 @@ func DecodeQuestions(text []byte) *Questions {
 			e.Program = f.Programs[e.ProgramNumber-1]
 		}
 		s.Questions = append(s.Questions, e.Question)
+		s.setAddedBy(e.ID, e.AddedBy)
 	}
 	return s
+}
+
+func (s *Questions) setAddedBy(id, run string) {
+	if run == "" {
+		return
+	}
+	if s.addedBy == nil {
+		s.addedBy = map[string]string{}
+	}
+	s.addedBy[id] = run
 }
 
 // Encode returns s as JSON for the state directory, or nil if s is nil.
@@ -57,7 +72,7 @@ func (s *Questions) Encode() []byte {
 		if q.Program != "" && !slices.Contains(f.Programs, q.Program) {
 			f.Programs = append(f.Programs, q.Program)
 		}
-		f.Questions = append(f.Questions, entry{q, slices.Index(f.Programs, q.Program) + 1})
+		f.Questions = append(f.Questions, entry{q, slices.Index(f.Programs, q.Program) + 1, s.addedBy[q.ID]})
 	}
 	text, _ := json.Marshal(f) // cannot fail for these types
 	return text

@@ -46,6 +46,13 @@ func (a *Apply) Update(former *Questions) *Questions {
 	u.keepUnreached()
 	slices.SortFunc(u.next, func(p, q model.Question) int { return strings.Compare(p.ID, q.ID) })
 	next := &Questions{Name: a.Manifest.Identity, Questions: u.next}
+	for _, q := range u.next {
+		if former.Has(q.ID) {
+			next.setAddedBy(q.ID, former.addedBy[q.ID])
+		} else {
+			next.setAddedBy(q.ID, a.Report.Run)
+		}
+	}
 	if slices.ContainsFunc(u.next, mayPrint) {
 		next.Secrets = former.Secrets.next(a.Secrets, u.keepsFormer)
 	}

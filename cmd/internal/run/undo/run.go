@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/health"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/engine"
 	"github.com/settle-cm/settle/providers/journal"
@@ -156,12 +157,37 @@ func (a *attempt) finish(report *model.UndoReport) error {
 	return Locate(a.opts.State).Close(a.record)
 }
 
-// restoreQuestions restores the health checks stored for `settle check` before the run, unless the rollback is partial.
+// restoreQuestions rolls back the health checks stored for `settle check`, as far as the run was restored. A rollback
+// of selected resources leaves them alone.
 func (a *attempt) restoreQuestions() error {
 	if a.choice.order.Only != nil {
 		return nil
 	}
-	return a.opts.Journal.SaveQuestions([]byte(a.record.questions))
+	rollback := health.Rollback{Runs: a.record.Runs, Restored: map[string]bool{}, Left: map[string]bool{}}
+	isBack := func(n int) bool {
+		it := a.record.items[n]
+		return !it.isRefresh() && (a.isRestored[n] || it.isRestored)
+	}
+	for _, s := range a.record.listSteps() {
+		isRestored, isLeft := slices.ContainsFunc(s.Items, isBack), a.leavesChange(s)
+		for _, id := range append([]string{s.ID}, s.Instances...) {
+			if isRestored {
+				rollback.Restored[id] = true
+			}
+			if isLeft {
+				rollback.Left[id] = true
+			}
+		}
+	}
+	before, current := health.DecodeQuestions([]byte(a.record.questions)), health.DecodeQuestions(a.opts.State.ReadQuestions())
+	return a.opts.Journal.SaveQuestions(rollback.Update(before, current).Encode())
+}
+
+// leavesChange reports whether a change of s is still in place after this rollback. A step.Remainder, such as a
+// migration, does not count, because the previous release runs again.
+func (a *attempt) leavesChange(s *step) bool {
+	_, staying := a.countRestored(s)
+	return staying > 0 || s.HasUndoFalse || a.record.findIrreversible(s) != ""
 }
 
 func (a *attempt) describeEnd() *undone {

@@ -1,0 +1,61 @@
+package supervisor_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/settle-cm/settle/cmd/internal/health"
+	"github.com/settle-cm/settle/cmd/internal/run"
+	"github.com/settle-cm/settle/cmd/internal/run/scope"
+)
+
+// undoAfter runs the applies and undos of history, and returns the project of the last undo.
+func undoAfter(t *testing.T, history string) (l *scope.Project) {
+	t.Helper()
+	s := site{t, t.TempDir()}
+	for words := range strings.SplitSeq(history, " | ") {
+		flags, isUndo := strings.CutPrefix(words, "undo")
+		if !isUndo {
+			s.apply(words)
+			continue
+		}
+		request, q := s.newRequest(), run.UndoRequest{}
+		q.Force, q.IsSticky = flags == " --force", flags == " --sticky"
+		if flags == " --dry-run" {
+			s.setFlag(request, "--plan", "")
+		}
+		l = s.load(request)
+		if end := request.RunUndo(t.Context(), l, silence{}, q); end.Refused != nil || end.Unwritten != nil {
+			t.Fatal(end.Refused, end.Unwritten)
+		}
+	}
+	return l
+}
+
+func TestWhichChecksAreStoredAfterAnUndo(t *testing.T) {
+	for _, c := range []story{
+		{"nothing is restored", "conf=good | conf=good lasting site | undo", "good"},
+		{"nothing of a first run is restored", "lasting site | undo", "good"},
+		{"the whole run is restored", "conf=a | conf=good site | undo", ""},
+		{"a part is restored", "conf=a | conf=good lasting site | undo", "good"},
+		{"the covered part is restored", "conf=a | conf=good lasting covered | undo", ""},
+		{"the covered part is pinned", "conf=a motd=a | conf=good motd=b seed covered | undo", "good"},
+		{"--force restores the rest", "conf=a motd=a | conf=good motd=b seed covered | undo | undo --force", ""},
+		{"an earlier run is restored", "conf=a | conf=good | conf=good lasting site | undo | undo", "good"},
+		{"an apply without changes has added the check", "conf=a | conf=good | conf=good site | undo", "good"},
+		{"an apply without changes has stored it again", "conf=a | conf=good site | conf=good site | undo", ""},
+		{"the restored run has edited the check", "conf=v1 wants=v1 | conf=v2 wants=v2 | undo", "v1"},
+		{"the restored run has deleted the check", "conf=good site | conf=a | undo", "good"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			t.Parallel()
+			stored := health.DecodeQuestions(undoAfter(t, c.applies).Store.ReadQuestions())
+			if got := stored.Has("check:site"); got != (c.want != "") {
+				t.Fatalf("check:site is stored: %t", got)
+			}
+			if c.want != "" && !strings.Contains(string(stored.Questions[0].Form), " "+c.want+"\n") {
+				t.Errorf("the stored check does not look for %q:\n%s", c.want, stored.Questions[0].Form)
+			}
+		})
+	}
+}
