@@ -3,6 +3,7 @@ package run
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
@@ -46,12 +47,16 @@ func (j *Request) RunUndo(ctx context.Context, l *scope.Project, show Progress, 
 	l.Loaded = l.WithSecrets(record.Secrets)
 	j.Masks.Add(redact.ListFieldSecrets(l.Secrets)...)
 	noteLockOut := r.watchAccess(ctx)
-	undone, err := undo.Run(ctx, record, q.Order, undo.Options{
+	opts := undo.Options{
 		RunID: l.Report.Run, State: l.Store,
 		Journal: r.state.locked, Memory: r.state.Memory,
 		Reversers: r.scope.NewTable(l.Redactor).Reversers, Logins: lockout.RuleOnUndo, Redact: l.Redactor.RedactPaths,
 		Watch: func(steps []model.Resource) engine.Watch { return show.Watch(steps, nil) },
-	})
+	}
+	undone, err := undo.Run(ctx, record, q.Order, opts)
+	if err == nil && hasPassedOver(q.Order, undone.Results) {
+		r.suggestAnotherUndo(undo.FindEarlier(ctx, record, opts), q.Order)
+	}
 	err = errors.Join(err, r.restorePreviousCommit(record))
 	results := undone.Results
 	l.Report.Undo = undone.Report
@@ -74,6 +79,35 @@ func (j *Request) RunUndo(ctx context.Context, l *scope.Project, show Progress, 
 	r.end.Denied, r.end.Unwritten = exit.AllDenied(results), err
 	r.closeState()
 	return r.end
+}
+
+// hasPassedOver reports whether a manual rollback of a whole run has found nothing to restore. The next undo then takes
+// the run before.
+func hasPassedOver(order undo.Order, results []model.Result) bool {
+	hasWork := func(o model.Result) bool { return o.Keep == "" && o.Status != model.Stable }
+	return !order.IsAutomatic && order.Only == nil && !slices.ContainsFunc(results, hasWork)
+}
+
+// suggestAnotherUndo adds a note that names the earlier run, if there is one. The user probably meant that run, as when
+// the last run has only retried its reload.
+func (r *run) suggestAnotherUndo(earlier *undo.Earlier, order undo.Order) {
+	if earlier == nil {
+		return
+	}
+	advice := "to roll that run back, undo once more"
+	if earlier.Undos > 1 {
+		advice = fmt.Sprintf("to roll that run back, undo again, %d more times", earlier.Undos)
+	}
+	if r.Mode == mode.Plan {
+		advice += " after this undo"
+	}
+	if order.IsSticky {
+		advice += ", with --sticky"
+	}
+	if order.Force { // --force may choose the same run again
+		advice += ", without --force"
+	}
+	r.scope.Alert("this undo restores nothing, but the earlier run "+earlier.Run+" has changed "+model.ListPaths(earlier.Changes), advice)
 }
 
 // suggestSticky adds a note that names --sticky, if the rollback creates a hold that any related edit can end.

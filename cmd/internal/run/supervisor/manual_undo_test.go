@@ -59,3 +59,37 @@ func TestWhichChecksAreStoredAfterAnUndo(t *testing.T) {
 		})
 	}
 }
+
+func TestAnUndoOfNothingNamesTheEarlierRun(t *testing.T) {
+	const (
+		retried = "conf=a reload | conf=typo picky=false | conf=typo reload | "
+		advice  = "file#conf; to roll that run back, undo once more"
+	)
+	for _, c := range []story{
+		{"the last run has only retried a reload", retried + "undo", advice},
+		{"a preview", retried + "undo --dry-run", advice + " after this undo"},
+		{"--sticky", retried + "undo --sticky", advice + ", with --sticky"},
+		{"--force", "conf=a | conf=a lasting | undo --force", advice + ", without --force"},
+		{"the second undo restores the release", retried + "undo | undo", ""},
+		{"there is no earlier run", "lasting | undo", ""},
+		{"the earlier run is undone already", "conf=a | undo | lasting | undo", ""},
+		{"the earlier run is pinned", "conf=a | conf=a migrate | undo", ""},
+		{
+			"the run in between is pinned", "motd=a | motd=a conf=a | motd=a conf=a migrate | undo",
+			"file#motd; to roll that run back, undo again, 2 more times",
+		},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			t.Parallel()
+			got := ""
+			for _, w := range undoAfter(t, c.applies).Report.Warnings {
+				if _, changes, ok := strings.Cut(w.Message, " has changed "); ok && w.IsAlert {
+					got = changes + "; " + w.Suggestion
+				}
+			}
+			if got != c.want {
+				t.Errorf("\n got: %s\nwant: %s", got, c.want)
+			}
+		})
+	}
+}

@@ -1,6 +1,7 @@
 package undo
 
 import (
+	"context"
 	"maps"
 	"slices"
 
@@ -39,6 +40,44 @@ func (s Store) FindNext(force bool) (*Record, error) {
 		return last, nil
 	}
 	return next, nil
+}
+
+// Earlier is a run that a repeated `settle undo` would restore.
+type Earlier struct {
+	Run     string
+	Changes []string // ids of the resources that its rollback would restore
+	Undos   int      // how many more undos that takes, counting those that restore nothing
+}
+
+// FindEarlier returns the newest run before passed of which `settle undo` would restore something, or nil.
+func FindEarlier(ctx context.Context, passed *Record, opts Options) *Earlier {
+	store := Locate(opts.State)
+	names, _ := store.list() // the next undo reports errors
+	pins, undos := passed.findPins(), 0
+	for _, name := range names {
+		r, err := store.read(name)
+		if err != nil {
+			return nil
+		}
+		if !r.HasChanged() || r.Run() == passed.Run() {
+			continue
+		}
+		r.laterPins = pins
+		pins = r.findPins()
+		if r.isUndone() {
+			continue
+		}
+		undos++
+		var ids []string
+		for _, n := range choose(ctx, r, Order{}, &opts).chosen {
+			ids = append(ids, r.items[n].ID)
+		}
+		if len(ids) > 0 {
+			slices.Sort(ids)
+			return &Earlier{Run: r.Run(), Changes: slices.Compact(ids), Undos: undos}
+		}
+	}
+	return nil
 }
 
 // isUndone reports whether `settle undo` is finished with this record, and moves on to the previous run.
