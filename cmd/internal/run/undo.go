@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/mode"
@@ -61,6 +62,7 @@ func (j *Request) RunUndo(ctx context.Context, l *scope.Project, show Progress, 
 	results := undone.Results
 	l.Report.Undo = undone.Report
 	noteLockOut()
+	r.verifyFirewalls(ctx, undone.Changed)
 	r.noteSkippedChecks(results)
 	if !q.IsAutomatic { // an automatic rollback never restores revoked access
 		r.suggestSticky(undone)
@@ -79,6 +81,13 @@ func (j *Request) RunUndo(ctx context.Context, l *scope.Project, show Progress, 
 	r.end.Denied, r.end.Unwritten = exit.AllDenied(results), err
 	r.closeState()
 	return r.end
+}
+
+// verifyFirewalls fails the undo if it has left a declared firewall without rules.
+func (r *run) verifyFirewalls(ctx context.Context, changed []model.Object) {
+	if lost := lockout.FindLostFirewalls(ctx, r.scope, changed); len(lost) > 0 {
+		r.end.Refused = exit.Refuse(exit.Failed, "%s", strings.Join(lost, "; "))
+	}
 }
 
 // hasPassedOver reports whether a manual rollback of a whole run has found nothing to restore. The next undo then takes

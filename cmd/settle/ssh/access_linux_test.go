@@ -42,6 +42,7 @@ func TestAccess(t *testing.T) {
 	t.Run("rows", func(t *testing.T) { tryRowsOfAccess(t, m) })
 	t.Run("outsiders", func(t *testing.T) { tryOutsiders(t, m) })
 	t.Run("traces", func(t *testing.T) { tryTracesOfAccess(t, m) })
+	t.Run("firewalls", func(t *testing.T) { tryUndoOfFirewalls(t, m) })
 }
 
 func expectMatch(t *testing.T, situation, out string, patterns ...string) {

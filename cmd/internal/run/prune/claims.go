@@ -72,6 +72,18 @@ func SharesNoObjects(name string, own []byte, others [][]byte) bool {
 	return len(theirs) > 0
 }
 
+// IsKindClaimed reports whether a manifest owns an object of the given kind. lists are results of ListClaims.
+func IsKindClaimed(lists [][]byte, kind string) bool {
+	for _, list := range lists {
+		for c := range readClaims(list) {
+			if c.Role == model.RoleOwns && c.Kind == kind {
+				return true
+			}
+		}
+	}
+	return false
+}
+
 // listOwned returns the kind, part and name of each owned object in a result of ListClaims.
 func listOwned(text []byte) map[[3]string]bool {
 	claims := map[[3]string]bool{}

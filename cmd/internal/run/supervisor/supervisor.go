@@ -27,6 +27,7 @@ type Supervisor struct {
 	inputs        initialInputs
 	refreshes     refreshLog
 	pruneBlocker  pruneBlockerCache
+	undone        []model.Object // see undo.Result.Changed; for all rollbacks of this run
 
 	isVerificationDeferred bool // a later run decides whether to roll this run back
 }

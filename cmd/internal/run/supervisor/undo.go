@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/run/lockout"
 	"github.com/settle-cm/settle/cmd/internal/run/undo"
@@ -43,6 +44,18 @@ func joinReports(earlier, last *model.UndoReport) *model.UndoReport {
 func (s *Supervisor) verifyAfterUndo(ctx context.Context) []verdict.Answer {
 	answers := s.logins.VerifyLoginAfterUndo(ctx)
 	return append(answers, s.judge.RunChecksAfterUndo(ctx)...)
+}
+
+// checkFirewall is the id of the built-in check that fails if a rollback has left a declared firewall without rules.
+const checkFirewall = model.CheckPrefix + "settle/firewall"
+
+// verifyFirewalls reports checkFirewall if it fails. It runs last, because a later step may load the rules again.
+func (s *Supervisor) verifyFirewalls(ctx context.Context) {
+	if lost := lockout.FindLostFirewalls(ctx, s.run, s.undone); len(lost) > 0 {
+		s.run.Report().Checks = append(s.run.Report().Checks, model.CheckReport{
+			ID: checkFirewall, Status: model.CheckFailed, AfterUndo: model.CheckFailed, Reason: strings.Join(lost, "; "),
+		})
+	}
 }
 
 // continueUndo finishes an interrupted rollback before the run makes its own changes.
@@ -100,6 +113,7 @@ func (s *Supervisor) rollBack(ctx context.Context, record *undo.Record, order un
 		FollowsHold: len(s.holds) > 0 && !order.OnlyRefreshes,
 		HashInputs:  func() undo.TrackedInputs { return s.hashInputs(ctx) },
 	})
+	s.undone = append(s.undone, result.Changed...)
 	s.logins.AfterUndo(ctx, order, result.Report.Stayed)
 	for n := range result.Results {
 		step := model.NewResourceReport(&result.Steps[n], &result.Results[n], redactor.RedactPaths)

@@ -32,6 +32,7 @@ func (s *Supervisor) VerifyAndUndo(ctx context.Context, walked scope.LastPass) e
 	s.reportHolds()
 	unsaved := s.saveHolds(ctx, failures)
 	err := s.acceptOrUndo(ctx, answers)
+	s.verifyFirewalls(ctx)
 	unfinished := s.finishRetries(ctx, failures)
 	s.noteOwedRestarts()
 	s.logins.Finish(ctx)

@@ -42,6 +42,7 @@ type Result struct {
 	Report  *model.UndoReport
 
 	Reentries []Reentry
+	Changed   []model.Object // the objects that a step has acted on, even if it failed
 }
 
 // attempt is one rollback of a record, or the plan of that rollback.
@@ -72,6 +73,11 @@ func Run(ctx context.Context, r *Record, order Order, opts Options) (Result, err
 	a.manifest = a.choice.newManifest(a.nodes, opts.Memory.Creations) // after begin, which renames the snapshot directory
 	err := a.walk(ctx)
 	result := Result{Steps: a.manifest.Resources, Results: a.results, Report: a.report(), Reentries: a.listReentries()}
+	for n, node := range a.nodes {
+		if a.results[n].Acted {
+			result.Changed = append(result.Changed, r.items[node.item].Object)
+		}
+	}
 	if isPlan || err != nil || exit.StoppedShort(a.results) {
 		return result, errors.Join(unrecorded, err)
 	}
