@@ -160,7 +160,7 @@ func IsCurrent(token string, s contract.Token, by contract.Signer) (bool, error)
 	if err != nil {
 		return false, err
 	}
-	have, err := lib.ParseServerToken(token, root)
+	have, err := lib.ParseServerToken(strings.TrimSpace(token), root)
 	if err != nil || have.ExpiresAt == nil || have.IssuedAt == nil {
 		return false, nil //nolint:nilerr // one that does not verify is not worth keeping: that is no failure
 	}

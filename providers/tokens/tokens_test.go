@@ -291,9 +291,11 @@ func TestIsCurrent(t *testing.T) {
 		signer contract.Signer
 		change func(*contract.Token)
 		by     contract.Signer
+		ending string
 		want   bool
 	}{
 		{name: "the same", want: true},
+		{name: "with a final newline", ending: "\n", want: true},
 		{name: "a year from now, a day later", change: func(s *contract.Token) { s.Expires = s.Expires.Add(day) }, want: true},
 		{name: "a month longer", change: func(s *contract.Token) { s.Expires = s.Expires.Add(30 * day) }},
 		{name: "a month shorter", change: func(s *contract.Token) { s.Expires = s.Expires.Add(-30 * day) }},
@@ -325,7 +327,7 @@ func TestIsCurrent(t *testing.T) {
 			if tt.change != nil {
 				tt.change(&s)
 			}
-			if got, err := IsCurrent(token, s, tt.by); got != tt.want || err != nil {
+			if got, err := IsCurrent(token+tt.ending, s, tt.by); got != tt.want || err != nil {
 				t.Errorf("kept: %v, %v", got, err)
 			}
 		})
