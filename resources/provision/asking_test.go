@@ -5,6 +5,7 @@ import (
 	"maps"
 	"os"
 	"os/exec"
+	"runtime"
 	"strings"
 	"testing"
 
@@ -205,7 +206,8 @@ func TestALeftoverChildDoesNotSpoilTheReply(t *testing.T) {
 	s.script("cat reply.json; sleep 600 & echo $! >child")
 	o := s.apply("")
 	s.want(o, model.Changed, "server.conf written")
-	if len(o.Warnings) != 1 || !strings.Contains(o.Warnings[0], "sleep (pid ") {
+	namesChild := runtime.GOOS == "linux" // the name comes from /proc
+	if len(o.Warnings) != 1 || namesChild && !strings.Contains(o.Warnings[0], "sleep (pid ") {
 		t.Errorf("warnings %v", o.Warnings)
 	}
 	if err := exec.Command("kill", strings.TrimSpace(s.read("child"))).Run(); err != nil {

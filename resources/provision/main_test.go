@@ -60,7 +60,12 @@ type site struct {
 func newSite(t *testing.T) *site {
 	t.Helper()
 	t.Setenv("PATH", os.Getenv("PATH")) // no parallel tests: they change the environment
-	return &site{T: t, dir: t.TempDir()}
+
+	dir, err := filepath.EvalSymlinks(t.TempDir()) // on macOS it is behind a symlink
+	if err != nil {
+		t.Fatal(err)
+	}
+	return &site{T: t, dir: dir}
 }
 
 func (s *site) path(name string) string { return filepath.Join(s.dir, name) }

@@ -160,7 +160,8 @@ func TestDebts(t *testing.T) {
 		t.Errorf("owed: %v", s.memory.Owed)
 	}
 	s.answers(fixture(t, "08-policies"))
-	s.want(s.walk(engine.Apply, s.manifest("config_file: /proc/server.conf")+subscriber), model.Failed, "…")
+	// The configuration cannot be written, because a policy has taken the place of its directory by then.
+	s.want(s.walk(engine.Apply, s.manifest("config_file: etc/policies/rpcutil.policy/server.conf")+subscriber), model.Failed, "…")
 	if len(s.memory.Owed) != 1 {
 		t.Errorf("owed: %v", s.memory.Owed)
 	}
@@ -219,9 +220,9 @@ func TestOwner(t *testing.T) {
 	s.answers(fixture(t, "08-policies"))
 	s.want(s.apply("owner: '1234'\ngroup: '4321'"), model.Changed, "…")
 	for _, name := range []string{"etc", "etc/server.conf", "etc/policies", "etc/policies/rego", "etc/policies/rpcutil.policy"} {
-		out, err := exec.Command("stat", "-c", "%u:%g", s.path(name)).Output()
-		if got := strings.TrimSpace(string(out)); err != nil || got != "1234:4321" {
-			t.Errorf("%s is %s's, %v", name, got, err)
+		out, err := exec.Command("ls", "-ldn", s.path(name)).Output()
+		if got := strings.Fields(string(out)); err != nil || got[2]+":"+got[3] != "1234:4321" {
+			t.Errorf("%s: %s, %v", name, out, err)
 		}
 	}
 	s.want(s.apply("owner: '1234'\ngroup: '4321'"), model.Stable, "as the helper says")
