@@ -40,7 +40,8 @@ type answer struct {
 
 	token   string // for server.jwt; see chooseToken
 	notes   []string
-	written []string // see listWritten
+	written []string        // see listWritten
+	applied *contract.Reply // the reply, once its changes are accepted
 
 	measures model.Measures // from the controller; nil if the helper ran here
 }

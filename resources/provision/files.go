@@ -23,7 +23,8 @@ type change struct {
 	replace  bool // the content differs, or the whole entry
 	uid, gid *uint32
 
-	isForeign bool // of a recorded target: settle has no record of writing the present file
+	isForeign    bool // of a recorded target: settle has no record of writing the present file
+	isDistrusted bool // the present file belongs to valid credentials that the new ca does not trust
 }
 
 // compare returns a change for each target that differs, in the order of the targets.

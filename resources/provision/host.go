@@ -61,6 +61,7 @@ func (s *server) checkWithoutController(d model.Decision) (model.Decision, error
 		d.Reason = "would be deferred: " + reasonNoController
 		return d, nil
 	}
+	s.noteAuthority(&d, nil)
 	d.Act, d.Action = false, model.NoAction
 	d.Reason = "it is configured, and only an apply over ssh calls its helper"
 	due := s.warnOfRenewals()

@@ -17,15 +17,16 @@ const policyMode = 0o400
 const noteWithoutShutdown = "the helper has asked for a shutdown, but nothing stops the server; " +
 	"set on_shutdown to a command such as systemctl disable --now choria-server"
 
-// noteReply returns the notes about a reply that is applied, and about its changes.
-func (s *server) noteReply(a *answer, changes []change) []string {
-	notes := slices.Concat(a.notes, s.noteOmittedPolicies(a.reply), s.noteForeignPolicies(changes))
+// noteReply returns the notes about a reply that is applied, and about its changes. --quiet prints those in alerts too.
+func (s *server) noteReply(a *answer, changes []change) (notes, alerts []string) {
+	alerts = slices.Concat(s.noteForeignPolicies(changes), s.noteDistrusted(changes))
+	notes = slices.Concat(a.notes, s.noteOmittedPolicies(a.reply), alerts)
 	hasPolicies := len(a.reply.ActionPolicies)+len(a.reply.OPAPolicies) > 0
 	if read := filepath.Join(filepath.Dir(s.config), "policies"); hasPolicies && !isSameDirectory(read, s.actionPolicies()) {
 		notes = append(notes, fmt.Sprintf("the policies are written to %s, but Choria reads them beside config_file, in %s; set directory to %s",
 			s.actionPolicies(), read, filepath.Dir(s.config)))
 	}
-	return notes
+	return notes, alerts
 }
 
 // noteForeignPolicies returns a note if changes remove policies that settle did not write. Choria Provisioner keeps them.
@@ -39,12 +40,15 @@ func (s *server) noteForeignPolicies(changes []change) []string {
 	if names == nil {
 		return nil
 	}
-	backup := "the apply keeps a backup for settle restore"
-	if s.w.BackupDir == "" {
-		backup = "there is no backup without state"
-	}
 	return []string{fmt.Sprintf("the reply removes policies that settle has no record of writing: %s; %s; to keep them in force, let the helper return them",
-		strings.Join(names, ", "), backup)}
+		strings.Join(names, ", "), s.describeBackup())}
+}
+
+func (s *server) describeBackup() string {
+	if s.w.BackupDir == "" {
+		return "there is no backup without state"
+	}
+	return "the apply keeps a backup for settle restore"
 }
 
 // noteOmittedPolicies returns a note for each kind of policy whose existing files stay in effect because the helper's reply

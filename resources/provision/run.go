@@ -1,9 +1,11 @@
 package provision
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/settle-cm/settle/model"
@@ -16,6 +18,7 @@ import (
 func (s *server) Check(ctx context.Context, ask model.Ask) (model.Decision, error) {
 	d, err := s.decide(ctx, ask)
 	if err != nil || !d.Act {
+		s.noteAuthority(&d, nil)
 		return d, err
 	}
 	d.Reversal = &model.Reversal{Lasting: "it asks a helper"}
@@ -30,6 +33,7 @@ func (s *server) Check(ctx context.Context, ask model.Ask) (model.Decision, erro
 		return s.foresee(ctx, d)
 	}
 	if ask.Preview {
+		s.noteAuthority(&d, nil)
 		d.Reason += "; plan --ask-helpers shows whether the answer changes anything"
 	}
 	if err := s.paused(); err != nil {
@@ -41,14 +45,27 @@ func (s *server) Check(ctx context.Context, ask model.Ask) (model.Decision, erro
 	return d, nil
 }
 
+// noteAuthority adds the results of checkAuthorityExpiry to a decision that Run does not follow.
+func (s *server) noteAuthority(d *model.Decision, applied *contract.Reply) {
+	notes, warnings := s.checkAuthorityExpiry(applied)
+	d.Notes, d.Warnings = append(d.Notes, notes...), append(d.Warnings, warnings...)
+	d.Once = slices.Concat(d.Once, notes, warnings)
+}
+
 // foresee asks the helper and describes the changes of its answer. It writes no file.
 func (s *server) foresee(ctx context.Context, d model.Decision) (model.Decision, error) {
 	d.Read = append(d.Read, "the helper's answer")
 	a, err := s.ask(ctx, model.Stage{}, false)
 	d.Warnings = append(d.Warnings, s.warnings(a)...)
-	if err != nil {
-		return d, err
+	if err == nil {
+		d, err = s.describeAnswer(d, a)
 	}
+	s.noteAuthority(&d, a.applied)
+	return d, err
+}
+
+// describeAnswer completes a plan's decision from the helper's answer.
+func (s *server) describeAnswer(d model.Decision, a *answer) (model.Decision, error) {
 	reason := a.mask.Redact(a.verdict.Reason)
 	switch a.verdict.Action {
 	case contract.Defer:
@@ -68,7 +85,8 @@ func (s *server) foresee(ctx context.Context, d model.Decision) (model.Decision,
 	if err != nil {
 		return d, err
 	}
-	d.Notes = append(d.Notes, s.noteReply(a, changes)...)
+	notes, alerts := s.noteReply(a, changes)
+	d.Notes, d.Alerts = append(d.Notes, notes...), append(d.Alerts, alerts...)
 	var said []string
 	for i := range changes {
 		said = append(said, s.describeChange(&changes[i])...)
@@ -94,7 +112,11 @@ func (s *server) changes(a *answer) ([]change, error) {
 	}
 	s.markForeign(changes)
 	a.written = listWritten(targets, changes)
-	return changes, s.refuseForeignKey(changes)
+	if err := cmp.Or(s.refuseForeignKey(changes), s.guardAuthority(a.reply, changes)); err != nil {
+		return nil, err
+	}
+	a.applied = a.reply
+	return changes, nil
 }
 
 // Run asks the helper and carries out its answer.
@@ -112,6 +134,9 @@ func (s *server) Run(ctx context.Context, stage model.Stage) (model.Effect, erro
 		effect.Output = a.mask.Redact(a.exit.Output) + effect.Output
 		effect.Truncated = effect.Truncated || a.exit.Truncated
 	}
+	notes, warnings := s.checkAuthorityExpiry(a.applied)
+	effect.Notes, effect.Warnings = append(effect.Notes, notes...), append(effect.Warnings, warnings...)
+	effect.Once = slices.Concat(notes, warnings)
 	return effect, err
 }
 
@@ -151,7 +176,8 @@ func (s *server) follow(ctx context.Context, stage model.Stage, a *answer, effec
 	if err != nil {
 		return err
 	}
-	effect.Notes = append(effect.Notes, s.noteReply(a, changes)...)
+	notes, alerts := s.noteReply(a, changes)
+	effect.Notes, effect.Alerts = append(effect.Notes, notes...), alerts
 	if err := s.prepareChanges(a, changes); err != nil {
 		return err
 	}

@@ -14,7 +14,7 @@ import (
 	"github.com/settle-cm/settle/providers/tokens"
 )
 
-// expiryNotice is how long before the expiry of provisioning.jwt, or of the signer's token, settle prints a note.
+// expiryNotice is how long before the expiry of provisioning.jwt, the signer's token or the CA settle prints a note.
 const expiryNotice = 30 * 24 * time.Hour
 
 // issuerNames is the key of Choria's configuration that lists the trusted organizations.

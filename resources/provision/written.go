@@ -58,10 +58,13 @@ func listWritten(targets []target, changes []change) (digests []string) {
 	return digests
 }
 
-// prepareChanges backs up the foreign policies that changes remove, and saves the record if it lacks a file.
+// prepareChanges backs up the foreign policies that changes remove, and the distrusted credentials that they replace. It
+// saves the record if it lacks a file.
 func (s *server) prepareChanges(a *answer, changes []change) error {
 	for i := range changes {
-		if c := &changes[i]; c.gone && c.isForeign && s.w.BackupDir != "" {
+		c := &changes[i]
+		needsBackup := c.isDistrusted || c.gone && c.isForeign
+		if needsBackup && s.w.BackupDir != "" {
 			if err := s.w.Disk.Backup(c.path, s.w.BackupDir); err != nil {
 				return err
 			}

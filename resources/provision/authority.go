@@ -1,0 +1,109 @@
+package provision
+
+import (
+	"bytes"
+	"crypto/x509"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/settle-cm/settle/model/disk"
+	"github.com/settle-cm/settle/resources/provision/contract"
+)
+
+// This file checks the server's CA. After it expires, or is replaced by mistake, the server still runs but cannot connect.
+
+// findAuthorityExpiry returns until when ca trusts a certificate, regardless of the certificate's own validity. It returns
+// zero if the certificate does not chain to ca. A chain ends with its first expiry, and the longest-lived chain counts,
+// because ca may contain a CA together with its renewal.
+func findAuthorityExpiry(certificate, ca string) time.Time {
+	chain, _ := contract.ParseCertificates(certificate) // a damaged file has no chain
+	roots, _ := contract.ParseCertificates(ca)
+	trustedUntil := map[*x509.Certificate]time.Time{}
+	for _, root := range roots {
+		trustedUntil[root] = root.NotAfter
+	}
+	var expiry time.Time
+	for _, cert := range slices.Backward(chain) {
+		expiry = time.Time{}
+		for issuer, until := range trustedUntil {
+			if until.After(expiry) && hasIssued(issuer, cert) {
+				expiry = until
+			}
+		}
+		trustedUntil[cert] = slices.MinFunc([]time.Time{expiry, cert.NotAfter}, time.Time.Compare)
+	}
+	return expiry
+}
+
+func hasIssued(issuer, cert *x509.Certificate) bool {
+	return bytes.Equal(issuer.RawSubject, cert.RawIssuer) &&
+		issuer.CheckSignature(cert.SignatureAlgorithm, cert.RawTBSCertificate, cert.Signature) == nil
+}
+
+// checkAuthorityExpiry returns a note if the server's CA expires within expiryNotice, or a warning if it has expired. It
+// checks the credentials in applied, so that the run which renews the CA passes --strict. If applied is nil or has no
+// certificate, it checks the installed files.
+func (s *server) checkAuthorityExpiry(applied *contract.Reply) (notes, warnings []string) {
+	var expiry time.Time
+	if applied != nil && applied.Certificate != "" { // an installed certificate stays only if it has the same chain
+		expiry = findAuthorityExpiry(applied.Certificate, applied.CA)
+	} else if s.features.PKI { // otherwise the server may no longer use the files
+		certificate, _, _ := s.readIfThere(s.inSSL(certificateFile)) // the comparison reports an unreadable file
+		ca, _, _ := s.readIfThere(s.inSSL(caFile))
+		expiry = findAuthorityExpiry(certificate, ca)
+	}
+	const advice = "; renew the CA, and let the helper return it"
+	switch left := expiry.Sub(s.w.Now()); {
+	case expiry.IsZero(), left > expiryNotice:
+		return nil, nil
+	case left < 0:
+		return nil, []string{"the CA of the server's certificate expired on " + formatExpiry(expiry) + ": the server cannot connect" + advice}
+	}
+	return []string{"the CA of the server's certificate expires on " + formatExpiry(expiry) + ": the server then cannot connect" + advice}, nil
+}
+
+// guardAuthority checks the changes of a reply with a new ca. It returns an error if all of that ca has expired, and sets
+// change.isDistrusted if it does not trust the installed, valid certificate.
+func (s *server) guardAuthority(r *contract.Reply, changes []change) error {
+	findReplaced := func(name string) int {
+		return slices.IndexFunc(changes, func(c change) bool { return c.replace && c.path == filepath.Join(s.sslDir(r), name) })
+	}
+	roots, _ := contract.ParseCertificates(r.CA) // Judge has refused a malformed ca
+	if len(roots) == 0 || findReplaced(caFile) < 0 {
+		return nil
+	}
+	now := s.w.Now()
+	last := slices.MaxFunc(roots, func(a, b *x509.Certificate) int { return a.NotAfter.Compare(b.NotAfter) })
+	if now.After(last.NotAfter) {
+		return fmt.Errorf("refusing to install the reply's ca: it expired on %s; renew the CA, and let the helper return it", formatExpiry(last.NotAfter))
+	}
+	installed, _, _ := s.readIfThere(filepath.Join(s.sslDir(r), certificateFile)) // the comparison has reported an unreadable file
+	chain, _ := contract.ParseCertificates(installed)
+	if len(chain) == 0 || now.After(chain[0].NotAfter) || findAuthorityExpiry(installed, r.CA).After(now) {
+		return nil
+	}
+	for _, name := range []string{caFile, certificateFile, keyFile} { // a restored certificate needs its key
+		if at := findReplaced(name); at >= 0 {
+			changes[at].isDistrusted = changes[at].have.Kind != disk.Missing
+		}
+	}
+	return nil
+}
+
+// noteDistrusted returns a note if changes replace credentials that the new ca does not trust.
+func (s *server) noteDistrusted(changes []change) []string {
+	var replaced []string
+	for i := range changes {
+		if changes[i].isDistrusted {
+			replaced = append(replaced, s.name(changes[i].path))
+		}
+	}
+	if replaced == nil {
+		return nil
+	}
+	return []string{fmt.Sprintf("the reply's ca does not trust the installed certificate, and the reply replaces %s; %s; "+
+		"unless the brokers trust the new CA, give the helper the previous CA, and apply again", strings.Join(replaced, ", "), s.describeBackup())}
+}

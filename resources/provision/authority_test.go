@@ -1,0 +1,171 @@
+package provision_test
+
+import (
+	"crypto/rand"
+	"crypto/x509"
+	"encoding/pem"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/engine"
+	"github.com/settle-cm/settle/providers/journal"
+)
+
+const withPKI = "features: [pki]\ntimeout: 1m"
+
+// reissue returns a CA with the name and key of ca, which issuer has signed and which expires after left.
+func (s *site) reissue(ca, issuer signing, left time.Duration) signing {
+	s.Helper()
+	cert, err := x509.ParseCertificate(block(ca.CACert))
+	s.must(err)
+	parent, err := x509.ParseCertificate(block(issuer.CACert))
+	s.must(err)
+	key, err := x509.ParseECPrivateKey(block(issuer.CAKey))
+	s.must(err)
+	cert.NotAfter = time.Now().Add(left)
+	der, err := x509.CreateCertificate(rand.Reader, cert, parent, cert.PublicKey, key)
+	s.must(err)
+	ca.CACert = string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der}))
+	return ca
+}
+
+// enroll installs a key, its certificate from ca, and ca.
+func (s *site) enroll(ca signing) {
+	s.Helper()
+	s.installCSR(x509.CertificateRequest{})
+	csr, err := x509.ParseCertificateRequest(block(s.read("etc/ssl/csr.pem")))
+	s.must(err)
+	cert, err := ca.sign(csr.PublicKey, identity)
+	s.must(err)
+	s.write("etc/ssl/certificate.pem", cert)
+	s.write("etc/ssl/ca.pem", ca.CACert)
+}
+
+// wantOnly checks that texts has one item, which contains part. If part is "", texts must be empty.
+func (s *site) wantOnly(texts []string, part string) {
+	s.Helper()
+	if len(texts) != min(1, len(part)) || !strings.Contains(strings.Join(texts, ""), part) {
+		s.Errorf("got %q, want %q", texts, part)
+	}
+}
+
+// joinCAs returns a CA that signs as first, and whose ca also contains second.
+func joinCAs(first, second signing) signing {
+	first.CACert += second.CACert
+	return first
+}
+
+func TestExpiryOfTheCA(t *testing.T) {
+	s, ca, other := newSite(t), newSigning(t), newSigning(t)
+	later, soon, expired := s.reissue(ca, ca, 31*day), s.reissue(ca, ca, 29*day), s.reissue(ca, ca, -day)
+	deferring := ca
+	deferring.Defer = true
+	for name, row := range map[string]struct {
+		installed, returned    signing
+		note, warning, failure string
+	}{
+		"in 31 days":                   {later, later, "", "", ""},
+		"in 29 days":                   {soon, soon, "expires on", "", ""},
+		"a new ca that expires soon":   {ca, soon, "expires on", "", ""},
+		"while the helper defers":      {soon, deferring, "expires on", "", ""},
+		"yesterday":                    {expired, expired, "", "expired on", ""},
+		"the run that renews it":       {expired, ca, "", "", ""},
+		"beside its renewal":           {ca, joinCAs(soon, ca), "", "", ""},
+		"beside an unused, expired CA": {other, joinCAs(other, expired), "", "", ""},
+		"beside an unused, valid CA":   {soon, joinCAs(soon, other), "expires on", "", ""},
+		"a new ca that has expired":    {ca, expired, "", "", "refusing to install the reply's ca"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newSite(t)
+			s.enroll(row.installed)
+			s.signs(row.returned)
+			for _, o := range []*model.Result{s.walkWith(engine.Preview, s.manifest(withPKI), true), s.apply(withPKI)} {
+				s.wantOnly(o.Notes, row.note)
+				s.wantOnly(o.Warnings, row.warning)
+				if (o.Status == model.Failed) != (row.failure != "") || !strings.Contains(o.Reason, row.failure) {
+					t.Errorf("%s: %s", o.Status, o.Reason)
+				}
+			}
+			if row.failure != "" && s.read("etc/ssl/ca.pem") != row.installed.CACert {
+				t.Error("the ca was replaced")
+			}
+		})
+	}
+}
+
+func TestExpiryOfAChainWithoutTheHelper(t *testing.T) {
+	for name, row := range map[string]struct {
+		act                engine.Act
+		properties         string
+		root, intermediate time.Duration
+		note               string
+	}{
+		"the root":         {engine.Preview, withPKI, day, 99 * day, "expires on"},
+		"the intermediate": {engine.Preview, withPKI, 99 * day, day, "expires on"},
+		"neither":          {engine.Preview, withPKI, 99 * day, 99 * day, ""},
+		"with creates":     {engine.Apply, withPKI + "\ncreates: etc/ssl/ca.pem", day, day, "expires on"},
+		"no longer pki":    {engine.Preview, "", day, day, ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s, root := newSite(t), newSigning(t)
+			intermediate := s.reissue(newSigning(t), root, row.intermediate)
+			s.enroll(intermediate)
+			s.write("etc/ssl/certificate.pem", s.read("etc/ssl/certificate.pem")+intermediate.CACert)
+			s.write("etc/ssl/ca.pem", s.reissue(root, root, row.root).CACert)
+			s.script("exit 1")
+			s.wantOnly(s.walk(row.act, s.manifest(row.properties)).Notes, row.note)
+		})
+	}
+}
+
+func TestWhatIsBackedUpAndReportedUnderQuiet(t *testing.T) {
+	ca, other := newSigning(t), newSigning(t)
+	lapsed, withoutPolicies, withKey := ca, ca, other
+	lapsed.Age = lapsed.Validity + day
+	withoutPolicies.Reply = map[string]any{"action_policies": map[string]string{}}
+	s := newSite(t)
+	s.enroll(other)
+	withKey.Reply = map[string]any{"key": s.read("etc/ssl/private.pem"), "certificate": s.read("etc/ssl/certificate.pem")}
+	for name, row := range map[string]struct {
+		installed, returned signing
+		alert, kept         string
+	}{
+		"another CA":               {ca, other, "does not trust the installed certificate", "ssl/ca.pem ssl/certificate.pem"},
+		"another CA and key":       {ca, withKey, "does not trust", "ssl/ca.pem ssl/certificate.pem ssl/private.pem"},
+		"both CAs":                 {ca, joinCAs(other, ca), "", ""},
+		"a renewed CA":             {ca, s.reissue(ca, ca, 99*day), "", ""},
+		"an expired certificate":   {lapsed, other, "", ""},
+		"a policy written by hand": {ca, withoutPolicies, "no record of writing", "policies/a.policy"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newSite(t)
+			s.enroll(row.installed)
+			s.write("etc/policies/a.policy", "by hand")
+			s.signs(row.returned)
+			previous := map[string]string{}
+			for file := range strings.FieldsSeq(row.kept) {
+				previous[file] = s.read("etc/" + file)
+			}
+			for _, o := range []*model.Result{s.walkWith(engine.Preview, s.manifest(withPKI), true), s.apply(withPKI)} {
+				s.wantOnly(o.Notes, row.alert)
+				s.wantOnly(o.Alerts, row.alert)
+			}
+			backup := filepath.Join(journal.BackupDir(s.path("state"), "r"), s.path("etc"))
+			if kept, _ := filepath.Glob(backup + "/*/*"); len(kept) != len(previous) {
+				t.Errorf("the backup has %q", kept)
+			}
+			for file, want := range previous {
+				if got, err := os.ReadFile(filepath.Join(backup, file)); string(got) != want {
+					t.Errorf("the backup of %s: %q, %v", file, got, err)
+				}
+			}
+			if s.read("etc/ssl/ca.pem") != row.returned.CACert {
+				t.Error("the new ca is not installed")
+			}
+		})
+	}
+}
