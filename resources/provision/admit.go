@@ -2,6 +2,7 @@ package provision
 
 import (
 	"crypto/ed25519"
+	"crypto/rsa"
 	"crypto/x509"
 	"encoding/asn1"
 	"encoding/hex"
@@ -18,6 +19,10 @@ import (
 
 // maxRequest is the largest request, in bytes, that the controller accepts from a host.
 const maxRequest = 4 << 20
+
+// maxKeyBits is the largest RSA key that the controller accepts. The time to check a signature grows with the square of the
+// key's size, cannot be interrupted, and delays all other hosts.
+const maxKeyBits = 16384
 
 func parseRequest(data []byte) (q request, err error) {
 	if len(data) > maxRequest {
@@ -62,17 +67,35 @@ func (s *server) admit(q request, m *material) (contract.Situation, error) {
 
 // admitCSR checks a certificate request, and encodes it again, so that the helper gets no further PEM block.
 func (s *server) admitCSR(in *contract.CSR, situation *contract.Situation) (err error) {
-	if err := errors.Join(s.checkDenyList(), checkDirectory(in.SSLDir)); err != nil {
+	if err := errors.Join(s.checkDenyList(), checkDirectory(in.SSLDir), checkKeySize(in.CSR)); err != nil {
 		return err
 	}
 	csr := contract.ParseRequest(in.CSR)
-	if csr == nil || csr.CheckSignature() != nil || !requestsOnly(csr, s.identity) {
+	if csr == nil || !requestsOnly(csr, s.identity) {
 		return fmt.Errorf("the certificate request must have CN=%s and nothing else: remove %s on the host, and apply again", s.identity, requestFile)
 	}
 	situation.Key, situation.SSLDir = csr.PublicKey, in.SSLDir
 	in.CSR = string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE REQUEST", Bytes: csr.Raw}))
 	in.PublicKey, err = publicPEM(csr.PublicKey)
 	return err
+}
+
+// checkKeySize returns an error if a certificate request has an RSA key above maxKeyBits. It checks no signature, and leaves
+// a malformed request to contract.ParseRequest.
+func checkKeySize(text string) error {
+	block, _ := pem.Decode([]byte(text))
+	if block == nil {
+		return nil
+	}
+	csr, _ := x509.ParseCertificateRequest(block.Bytes)
+	if csr == nil {
+		return nil
+	}
+	if key, ok := csr.PublicKey.(*rsa.PublicKey); ok && key.N.BitLen() > maxKeyBits {
+		return fmt.Errorf("the certificate request has an RSA key of %d bits, and the limit is %d: remove %s and %s on the host, and apply again",
+			key.N.BitLen(), maxKeyBits, keyFile, requestFile)
+	}
+	return nil
 }
 
 // requestsOnly reports whether a request has CN=identity as its whole subject, and no attributes. A CA may copy alternative

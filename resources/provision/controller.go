@@ -30,7 +30,15 @@ type response struct {
 	Notes    []string       `json:"notes"`
 	Warnings []string       `json:"warnings"`
 	Measures model.Measures `json:"measures"`
-	Error    string         `json:"error"` // without the helper's standard error
+	Error    string         `json:"error"` // without the helper's standard error, and without quotations of its reply
+}
+
+// invalidReplyError is why a reply is invalid. It stays on the controller, because it may quote a secret.
+type invalidReplyError struct{ error }
+
+// Brief returns the text for the host.
+func (invalidReplyError) Brief() string {
+	return "the reply is invalid; a note in the controller's output says why"
 }
 
 // localize returns a copy of the resource that uses the controller's paths and environment.
@@ -53,7 +61,7 @@ func (s *server) localize(on model.Controller) *server {
 func (s *server) serve(ctx context.Context, on model.Controller, data []byte) (encoded []byte, withheld error) {
 	a := &answer{material: &material{}}
 	err := s.localize(on).answerHost(ctx, on, data, a)
-	r := response{Measures: measure(a, err), Warnings: a.exit.Warnings}
+	r := response{Measures: measure(a, err), Warnings: s.warnings(a)}
 	if err == nil {
 		r.Reply, r.Token, r.Notes = a.exit.Reply, a.token, a.notes
 		r.Secrets = slices.Concat(a.secrets, listRepeated(on.Secrets, a.reply))
@@ -90,17 +98,42 @@ func (s *server) answerHost(ctx context.Context, on model.Controller, data []byt
 		stage.Output = on.Output
 	}
 	if err := s.runHelper(ctx, stage, a); err != nil {
-		return s.hideIfSensitive(err)
+		return s.hideReply(err)
+	}
+	if a.reply.Defer || a.reply.Shutdown {
+		a.verdict = contract.Judge(a.reply, situation) // the host cannot warn of keys that it does not get
+		stripReply(a)
+		return nil
 	}
 	mayApply, err := s.judgeForHost(a.reply, situation)
 	if !mayApply || !s.features.Ed25519 {
-		return s.hideIfSensitive(err)
+		return s.hideReply(err)
 	}
 	err = s.chooseToken(a, q.Token)
 	if on.IsPlan && a.token != q.Token { // a plan shows the change, but hands out no token
 		a.token = hidden
 	}
 	return err
+}
+
+// hideReply keeps the text of an error about the helper's reply from the host.
+func (s *server) hideReply(err error) error {
+	var brief interface{ Brief() string } // a failure of the process, which quotes no reply
+	if err == nil || s.sensitive || errors.As(err, &brief) {
+		return s.hideIfSensitive(err)
+	}
+	return invalidReplyError{err}
+}
+
+// stripReply reduces a reply with defer or shutdown to that key and msg. A helper may have added credentials before it
+// decided against the host.
+func stripReply(a *answer) {
+	key := "shutdown"
+	if a.reply.Defer {
+		key = "defer"
+	}
+	a.reply = &contract.Reply{Defer: a.reply.Defer, Shutdown: !a.reply.Defer, Msg: a.reply.Msg}
+	a.exit.Reply, _ = json.Marshal(map[string]any{key: true, "msg": a.reply.Msg}) // cannot fail for these types
 }
 
 // judgeForHost reports whether the host may write the files of a reply in this run. The host judges the reply too.

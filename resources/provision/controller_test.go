@@ -124,7 +124,7 @@ func TestWhenTheControllerSigns(t *testing.T) {
 		"a plan":              {ed25519, minimal(""), "server.jwt written", true, false},
 		"defer":               {ed25519, minimal(`, "defer": true`), "deferred", false, false},
 		"shutdown":            {ed25519, minimal(`, "shutdown": true`), "shut down", false, false},
-		"a refused reply":     {ed25519, "{}", "no configuration", false, false},
+		"a refused reply":     {ed25519, "{}", "the reply is invalid", false, false},
 		"sensitive":           {ed25519 + "\nsensitive: true", "{}", "its answer is refused", false, false},
 		"an upgrade":          {upgrades, `{"upgrade": "2"}`, "on_upgrade false", false, false},
 		"an optional upgrade": {upgrades + "\nupgrade_optional: true", minimal(`, "upgrade": "2"`), "server.jwt written", false, true},
