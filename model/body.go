@@ -35,6 +35,7 @@ type Body struct {
 	// Unknown lists the declared properties that the loader could not evaluate, such as those with a host's fact on the
 	// controller. It has "when" for any undecided condition, and is empty if the resource is certainly off.
 	Unknown    []string
+	NeedFacts  []string    // the properties in Unknown that use a fact, directly or through a variable
 	Delegation *Delegation // nil if the host does all the work
 
 	Footprint Footprint

@@ -12,6 +12,9 @@ type Delegation struct {
 	Programs []string // absolute paths of the program and its arguments, which need not be files
 	Keys     []string // absolute paths of signing keys and their tokens
 	Problems Problems // why the controller cannot serve the resource; they do not affect a local run
+	Notes    Problems // about values that a host can choose; they do not apply to a local run
+
+	TokenFile string // absolute path of the token that the host presents, or ""
 
 	// Serve answers a host's request, which is not trusted. The response also reports failures to the host. The error has
 	// details that must stay on the controller.

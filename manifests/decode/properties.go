@@ -55,7 +55,11 @@ func (d *decoder) readProperty(frame eval.Frame, p *model.Property, key, under *
 		r.with, body.Values[p.Name] = under, model.Value{Pos: frame.File.Pos(under)}
 		return true
 	}
+	factReads := d.env.CountFactReads()
 	v, found, ok := d.env.Read(frame, p, key, under)
+	if !ok && d.env.CountFactReads() > factReads {
+		r.needFacts = append(r.needFacts, p.Name)
+	}
 	r.found.Add(found)
 	if ok && v.Pos == (model.Pos{}) && !body.CCM { // nil leaves it out
 		return false

@@ -138,7 +138,7 @@ func (d *decoder) runType(frame eval.Frame, v *schema.Vocabulary, body *model.Bo
 	}
 	body.UsesFacts = d.env.MayUseFacts(frame.Scope, r.found.Uses, body.Has("jinja"))
 	d.decryptSource(frame, v, body, r)
-	body.Unknown = d.listUnknown(r)
+	body.Unknown, body.NeedFacts = d.listUnknown(r), r.needFacts
 	spec = v.Decode(body)
 	refuseUnfilled(v, body, r.found.Uses)
 	d.takeProblems(body, r)

@@ -87,6 +87,7 @@ type waiting struct {
 	deciding  []string        // ids of the facts that decide whether the resource exists
 	isUnnamed bool            // its name still contains an unevaluated expression
 	excused   map[string]bool // properties whose errors are suppressed, since an unknown value may cause them
+	needFacts []string        // see model.Body.NeedFacts
 }
 
 // Variable is an unevaluated property passed to an instance of a role or script type.

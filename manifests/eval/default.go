@@ -112,11 +112,16 @@ func (e *Env) evaluateVariable(v *variable) (any, Found, bool) {
 		return nil, Found{Missing: model.Problems{newFrame(v.file, "vars").Problem(v.pos, advice.Message, advice.Suggestion)}}, false
 	}
 	if v.known || v.wrong {
+		if v.usesFact {
+			e.factReads++
+		}
 		return v.value, Found{Missing: v.missing, After: v.after}, !v.wrong
 	}
 	v.known, v.isBusy, e.jinja.Chain = true, true, append(e.jinja.Chain, v.name)
 	var found Found
+	factReads := e.factReads
 	result, ok := e.readVariable(v, &found)
+	v.usesFact = e.factReads > factReads
 	v.isBusy, e.jinja.Chain = false, e.jinja.Chain[:len(e.jinja.Chain)-1]
 	v.missing, v.after = slices.Clip(found.Missing), found.After // the caller may append to its own
 	if ok && isEmpty(result) {

@@ -68,6 +68,8 @@ type Env struct {
 	locked  bool // an encrypted file was not opened
 	foreign bool // the facts and the environment are those of another machine
 
+	factReads int // see CountFactReads
+
 	lacksUndeclared bool // a file that was not opened may hold values that the manifest does not declare
 }
 
@@ -260,9 +262,13 @@ type template struct {
 	err      error // the file could not be read
 }
 
+// CountFactReads returns a counter that grows whenever an evaluation uses a fact, even if the fact is unknown.
+func (e *Env) CountFactReads() int { return e.factReads }
+
 // gatherFacts gathers the facts of the machine. It reports a failure at the first
 // place that needs them.
 func (e *Env) gatherFacts(f Frame, n *yaml.Node) bool {
+	e.factReads++
 	if e.isUnknown() {
 		return false
 	}

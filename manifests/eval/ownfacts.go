@@ -182,6 +182,7 @@ func (e *Env) RefuseUnknownGiven(ids []string) {
 
 // evaluateFact returns the value of a declared fact. It returns false when the fact has none yet.
 func (e *Env) evaluateFact(fact *ownFact, found *Found) (any, bool) {
+	e.factReads++
 	if !fact.asked {
 		fact.asked = true // set first, because the default may refer back to this fact
 		fact.value = e.readFact(fact, &e.own.values)

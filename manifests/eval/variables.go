@@ -55,6 +55,8 @@ type variable struct {
 	isRead    bool          // an expression or a role has asked for it
 
 	difference *templates.Difference // nil where both versions of Ansible give it the same value
+
+	usesFact bool // its evaluation has used a fact
 }
 
 // declaration holds the keys that declare a variable.

@@ -52,11 +52,27 @@ func (s *server) decodeDelegation(b *model.Body) {
 	b.Delegation = &model.Delegation{
 		Identity: s.identity, Programs: s.listHelperFiles(), Keys: []string{s.signingKey, s.signingToken}, Problems: listUntrusted(b),
 		Serve: s.serve, ListNotes: func(on model.Controller) []string { return s.localize(on).noteControllerFiles(on.IsPlan) },
+		Notes: noteUntrustedInventory(b),
+	}
+	if s.features.JWT {
+		b.Delegation.TokenFile = s.jwt
 	}
 }
 
-// noteControllerFiles returns the notes about the controller's files. In a plan, it also reports a missing helper,
-// jwt_signing_key or jwt_signing_token, and an existing pause_file, because the host cannot check these files.
+// noteUntrustedInventory returns a note if the host supplies a declared inventory that uses no fact. An inventory with a
+// fact is meant to come from the host.
+func noteUntrustedInventory(b *model.Body) model.Problems {
+	if !slices.Contains(b.Unknown, "inventory") || slices.Contains(b.NeedFacts, "inventory") {
+		return nil
+	}
+	return model.Problems{{Pos: b.Pos, ID: b.Ref.String(), Property: "inventory", Note: true, Advice: model.Advice{
+		Message:    "each host can choose all of this, because it depends on the host's ${env.…}, on a hierarchy or on a locked secret",
+		Suggestion: "use a variable that your machine can evaluate; if the helper grants nothing by the inventory, add a fact such as ${host.fqdn}",
+	}}}
+}
+
+// noteControllerFiles returns the notes about the controller's files. In a plan, it also reports a missing helper, argument,
+// key or token, and an existing pause_file, because the host cannot check these files.
 func (s *server) noteControllerFiles(isPlan bool) []string {
 	notes := s.noteSignerExpiry()
 	if !isPlan || len(s.helper) == 0 {
@@ -65,19 +81,53 @@ func (s *server) noteControllerFiles(isPlan bool) []string {
 	if _, err := s.w.LookPath(s.helper[0], s.base.Dir, s.w.Command(s.base, s.helper).Path); err != nil {
 		notes = append(notes, "the controller cannot run the helper: "+err.Error())
 	}
-	for _, file := range []struct{ property, path string }{{"jwt_signing_key", s.signingKey}, {"jwt_signing_token", s.signingToken}} {
+	for _, file := range s.listRequiredFiles() {
 		switch _, err := os.Stat(file.path); {
 		case file.path == "" || err == nil:
 		case errors.Is(err, fs.ErrNotExist):
-			notes = append(notes, "the controller cannot find "+file.property+" "+file.path+"; correct the path")
+			notes = append(notes, "the controller cannot find "+file.label+" "+file.path+"; correct the path")
 		default:
-			notes = append(notes, "the controller cannot read "+file.property+": "+err.Error()+"; correct the path or its permissions")
+			notes = append(notes, "the controller cannot read "+file.label+": "+err.Error()+"; correct the path or its permissions")
 		}
 	}
 	if _, err := os.Lstat(s.pauseFile); err == nil {
 		notes = append(notes, "provisioning is paused on the controller; remove "+s.pauseFile+" to resume")
 	}
 	return notes
+}
+
+// requiredFile is a file that the controller needs to serve a host. Its path may be "".
+type requiredFile struct{ label, path string }
+
+func (s *server) listRequiredFiles() []requiredFile {
+	required := []requiredFile{{"jwt_signing_key", s.signingKey}, {"jwt_signing_token", s.signingToken}}
+	if s.features.JWT && !isHexKey(s.verify) {
+		required = append(required, requiredFile{"jwt_verify", s.verify})
+	}
+	for i, word := range s.helper[1:] {
+		isScript := i == 0 && !strings.Contains(s.helper[0], "/") && relativePath().MatchString(word)
+		if isScript || explicitPath().MatchString(word) {
+			required = append(required, requiredFile{"the helper's argument", s.resolveArgument(word)})
+		}
+	}
+	return required
+}
+
+// A slash alone does not make an argument a file: it may be a URL, a subnet, a subject or a line of shell.
+var (
+	explicitPath = model.Pattern(`^(-[\w-]+=)?\.{0,2}/[^\s=]*$`)
+	relativePath = model.Pattern(`^[\w.][\w.-]*/[\w./-]+$`)
+)
+
+// resolveArgument returns an argument of the helper, or the value in --key=FILE, as an absolute path.
+func (s *server) resolveArgument(word string) string {
+	if _, value, ok := strings.Cut(word, "="); ok && !filepath.IsAbs(word) {
+		word = value
+	}
+	if filepath.IsAbs(word) {
+		return filepath.Clean(word)
+	}
+	return filepath.Join(s.base.Dir, word)
 }
 
 func refuseEnvironment(b *model.Body) {
@@ -113,13 +163,12 @@ func listUntrusted(b *model.Body) (problems model.Problems) {
 // a program that is found in PATH.
 func (s *server) listHelperFiles() (paths []string) {
 	for i, word := range s.helper {
-		if _, value, ok := strings.Cut(word, "="); ok && i > 0 && !filepath.IsAbs(word) {
-			word = value
-		}
 		switch {
+		case i > 0:
+			paths = append(paths, s.resolveArgument(word))
 		case filepath.IsAbs(word):
 			paths = append(paths, filepath.Clean(word))
-		case i > 0 || strings.Contains(word, "/"):
+		case strings.Contains(word, "/"):
 			paths = append(paths, filepath.Join(s.base.Dir, word))
 		}
 	}

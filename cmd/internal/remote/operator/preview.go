@@ -62,6 +62,9 @@ func OpenPreview(ctx context.Context, head project.Head, as *string, o payload.O
 	}
 	p.Problems, p.Files = append(p.Problems, p.ListMissingFacts()...), append(p.Files, p.Facts().Path)
 	p.Warnings = append(p.ListAlerts(), p.WarnOfInventory(false)...)
+	if len(p.Problems) == 0 { // an invalid property counts as unknown too
+		p.Warnings = append(p.Warnings, p.NoteDelegated()...)
+	}
 	for _, h := range inv.selected {
 		if h.Stopped != nil {
 			p.Warnings = append(p.Warnings, model.Problem{Pos: h.Pos, Note: h.IsSpared, Advice: model.Advice{Message: h.Name + " has no login: " + h.Stopped.Error()}})

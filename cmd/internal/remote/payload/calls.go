@@ -32,6 +32,8 @@ type callServer struct {
 	grants      []grant
 	isConfirmed bool
 	failures    model.Problems // notes with details that the host must not get
+	needs       site.Needs
+	newFiles    model.Problems // see findNewFiles
 }
 
 // grant permits a number of calls for one resource.
@@ -47,6 +49,7 @@ func (p *Payload) newCallServer(ctx context.Context, h *hosts.Host) *callServer 
 	if m == nil || len(found.Delegated) == 0 {
 		return s
 	}
+	s.needs = found.Needs
 	s.on.Environ, s.on.Localize, s.on.Secrets = os.Environ(), site.Localize, slices.Clone(m.SecretValues)
 	for _, name := range m.Secrets {
 		if value := os.Getenv(name); value != "" {
@@ -96,6 +99,7 @@ func (s *callServer) Serve(call wire.Call, show func(runinfo.Event)) wire.Respon
 	s.serving.Lock()
 	defer s.serving.Unlock()
 	data, err := g.Serve(s.ctx, on, call.Request)
+	s.findNewFiles(g.Delegated)
 	s.failures = slices.DeleteFunc(s.failures, func(earlier model.Problem) bool { return earlier.ID == g.ID })
 	if err != nil {
 		s.failures = append(s.failures, model.Problem{Pos: g.Pos, ID: g.ID, Note: true, IsAlert: true, Advice: model.AdviceOf(err)})

@@ -120,9 +120,9 @@ func listHelperFiles(all []site.Delegated) (files []string) {
 	return files
 }
 
-// WarnOfHelpers returns a warning if root would run a helper that another user may change.
+// WarnOfHelpers returns a warning if root would run a helper that another user may change, and the notes of NoteDelegated.
 func (p *Payload) WarnOfHelpers() model.Problems {
-	return project.WarnOfExposedFiles(listHelperFiles(p.guarded))
+	return append(project.WarnOfExposedFiles(listHelperFiles(p.guarded)), p.NoteDelegated()...)
 }
 
 // SumHelpers returns the digests of the files of the helpers that run on the controller for h, or "" if there are none. It

@@ -74,6 +74,8 @@ type Payload struct {
 
 	guarded []site.Delegated // the resources of any selected host whose files no host may get
 	serving sync.Mutex       // allows one helper at a time, because a CA in files may have no lock
+
+	reporters sync.Map // a note's message to the *callServer that reports it; see noteNewFiles
 }
 
 // Open reads the manifest and the selected hosts' variables, and lists the manifest's directory.
@@ -308,7 +310,7 @@ func (p *Payload) prepare(ctx context.Context, h *hosts.Host, describe func(ansi
 	return request, client.Partner{
 		Site: pack.Data, Answer: p.newAnswerer(ctx, h, request, pack), Decrypt: decrypt, Delegate: calls,
 		Notes: func() model.Problems {
-			return slices.Concat(p.noteHeld(found, pack), noteSecrets(), p.noteAllVariables(h), calls.failures)
+			return slices.Concat(p.noteHeld(found, pack), noteSecrets(), p.noteAllVariables(h), p.noteOtherTokens(h), calls.failures, calls.noteNewFiles())
 		},
 		Redact: func(m *wire.Message) { m.Redact(p.Redactor(h, m.QuotesHost()).Redact) },
 

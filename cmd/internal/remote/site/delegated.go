@@ -2,6 +2,7 @@ package site
 
 import (
 	"bytes"
+	"context"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -90,4 +91,29 @@ func (s *Site) FindLeaks(all []Delegated, entries []bundle.Entry) (problems mode
 		}
 	}
 	return problems
+}
+
+// ListNew scans the directory again. It returns the files that a host with these needs would get now, but does not get in
+// this run.
+func (s *Site) ListNew(ctx context.Context, needs Needs) (names []string, err error) {
+	before, _, err := s.List(ctx, needs)
+	if err != nil {
+		return nil, err
+	}
+	isSent := map[string]bool{}
+	for _, e := range before {
+		isSent[e.Path(s.Dir)] = true
+	}
+	fresh, err := scanSite(ctx, s.Dir, s.Options, s.withholdsSeeds)
+	if err != nil {
+		return nil, err
+	}
+	after, _, err := fresh.List(ctx, needs)
+	for _, e := range after {
+		if file := e.Path(s.Dir); e.Type.IsRegular() && !isSent[file] {
+			name, _ := within(s.Dir, file)
+			names = append(names, name)
+		}
+	}
+	return names, err
 }

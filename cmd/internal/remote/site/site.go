@@ -96,8 +96,12 @@ type Site struct {
 }
 
 // Open scans dir, and decides which files are sent to all hosts.
-func Open(ctx context.Context, dir string, o Options) (s *Site, err error) {
-	s = &Site{Options: o, Dir: dir}
+func Open(ctx context.Context, dir string, o Options) (*Site, error) {
+	return scanSite(ctx, dir, o, false)
+}
+
+func scanSite(ctx context.Context, dir string, o Options, withholdsSeeds bool) (s *Site, err error) {
+	s = &Site{Options: o, Dir: dir, withholdsSeeds: withholdsSeeds}
 	for _, file := range o.Private {
 		if info, err := os.Stat(file); err == nil {
 			s.private = append(s.private, info)
