@@ -172,6 +172,7 @@ func act(ctx context.Context, t *Task, stage model.Stage, o model.Result) model.
 	o.Output, o.Truncated = effect.Output, effect.Truncated
 	o.Traces = append(o.Traces, effect.Traces...)
 	o.Notes, o.Alerts = append(o.Notes, effect.Notes...), append(o.Alerts, effect.Alerts...)
+	o.Once = append(o.Once, effect.Once...)
 	if effect.Diff != "" {
 		o.Diff = hidePrivateKeys(effect.Diff)
 	}

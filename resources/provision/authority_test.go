@@ -86,6 +86,7 @@ func TestExpiryOfTheCA(t *testing.T) {
 			for _, o := range []*model.Result{s.walkWith(engine.Preview, s.manifest(withPKI), true), s.apply(withPKI)} {
 				s.wantOnly(o.Notes, row.note)
 				s.wantOnly(o.Warnings, row.warning)
+				s.wantOnly(o.Once, row.note+row.warning)
 				if (o.Status == model.Failed) != (row.failure != "") || !strings.Contains(o.Reason, row.failure) {
 					t.Errorf("%s: %s", o.Status, o.Reason)
 				}
