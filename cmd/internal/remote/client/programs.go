@@ -207,15 +207,18 @@ func (p *Programs) start(c *conn, system []string) error {
 	}
 	s := starter{conn: c, hasGzip: system[2] == "gzip"}
 	if host == (platform{runtime.GOOS, runtime.GOARCH}) {
-		s.offer(p.own)
+		s.offer(p.own, "")
 	}
 	s.order("installed " + wire.Identity(p.version))
 	if p.dist != "" {
-		s.offer(func() (*program, error) { return p.fromDist(host) })
+		s.offer(func() (*program, error) { return p.fromDist(host) }, wire.Identity(p.version))
 	}
 	switch {
 	case s.isReady || s.err != nil:
 		return s.err
+	case s.refusal != "" && p.dist != "":
+		return fmt.Errorf("%s of %s cannot be used there (%s); install settle %s on the host if its file system is noexec; otherwise, %s",
+			p.archive(host), DistVariable, s.refusal, p.version, p.adviseBuild(host))
 	case s.refusal != "":
 		return fmt.Errorf("the program does not run there (%s); if its file system is noexec, install settle %s on the host", s.refusal, p.version)
 	}
@@ -245,7 +248,8 @@ func (s *starter) exchange(data io.Reader) {
 	s.isReady, s.err = string(answer) == "ready", err
 }
 
-func (s *starter) offer(read func() (*program, error)) {
+// offer starts the binary that read returns. If identity is not "", the binary must have that wire.Identity.
+func (s *starter) offer(read func() (*program, error), identity string) {
 	if s.isOver() {
 		return
 	}
@@ -253,7 +257,7 @@ func (s *starter) offer(read func() (*program, error)) {
 	if p, s.err = read(); s.err != nil {
 		return
 	}
-	if s.order("kept " + p.digest); s.isOver() {
+	if s.order("kept " + p.digest + " " + identity); s.isOver() {
 		return
 	}
 	data, size, err := p.open(s.hasGzip)
@@ -262,7 +266,7 @@ func (s *starter) offer(read func() (*program, error)) {
 	}
 	s.order(fmt.Sprintf("take %s %d", p.digest, size))
 	s.exchange(data)
-	if s.order("start " + p.digest); !s.isOver() {
+	if s.order("start " + p.digest + " " + identity); !s.isOver() {
 		s.refusal = cmp.Or(lastLine(s.noise.take()), "it ended without a message")
 	}
 }

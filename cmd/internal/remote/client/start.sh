@@ -28,21 +28,28 @@ trap 'rm -f "$part"' EXIT
 trap 'exit 1' HUP PIPE TERM
 command -v gzip >/dev/null && filter=gzip || filter=cat
 say system "$(uname -sm)" "$filter"
-while read -r order id size; do
+# has_identity PROGRAM IDENTITY: succeeds if the program has this version, or if IDENTITY is empty.
+has_identity() {
+  [ -n "$2" ] || return 0
+  found=$("$1" __ssh identity </dev/null) || return
+  [ "$found" = "$2" ] || ! echo "it is settle ${found%/*}"
+}
+while read -r order id argument; do
   case $order in
   kept)
     # shellcheck disable=SC3013 # every shell has -nt
-    [ -x "programs/$id" ] && [ -f "programs/$id.ok" ] && [ ! "programs/$id" -nt "programs/$id.ok" ] && exec "programs/$id" __ssh serve
+    [ -x "programs/$id" ] && [ -f "programs/$id.ok" ] && [ ! "programs/$id" -nt "programs/$id.ok" ] &&
+      has_identity "programs/$id" "$argument" && exec "programs/$id" __ssh serve
     ;;
   installed)
     [ "$(settle __ssh identity 2>/dev/null </dev/null)" = "$id" ] && exec settle __ssh serve
     ;;
   take)
     say waiting
-    if [ "$filter" = gzip ]; then head -c "$size" | gzip -dc; else head -c "$size"; fi >"$part" || exit
+    if [ "$filter" = gzip ]; then head -c "$argument" | gzip -dc; else head -c "$argument"; fi >"$part" || exit
     ;;
   start)
-    chmod 700 "$part" && "$part" __ssh install "$part" "$id" </dev/null && exec "programs/$id" __ssh serve
+    chmod 700 "$part" && has_identity "$part" "$argument" && "$part" __ssh install "$part" "$id" </dev/null && exec "programs/$id" __ssh serve
     rm -f "$part"
     ;;
   esac
