@@ -139,7 +139,7 @@ func (j *Request) Prepare(ctx context.Context, all []*scope.Project) {
 // checked before anything runs.
 func (j *Request) checkPermission(l *scope.Project) {
 	if runtime.GOOS == "windows" {
-		l.Refuse(exit.Refuse(exit.Usage, "%s: settle %s does not work on Windows: use WSL", l.Report.Manifest, j.Mode))
+		l.Refuse(exit.Refuse(exit.Usage, "%s: settle %s does not work on Windows, so use WSL; validate, graph, list, schema and explain work here", l.Report.Manifest, j.Mode))
 		return
 	}
 	if os.Geteuid() == 0 {

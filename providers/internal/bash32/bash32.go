@@ -50,7 +50,7 @@ func EscapeBraces(argv []string) []string {
 	return append(slices.Clone(argv[:last]), string(escaped))
 }
 
-// isShell reports whether at least two words start sh or bash, and make it run the next word.
+// isShell reports whether words is a command such as `sh -c`, whose next argument is a script. words has at least two elements.
 func isShell(words []string) bool {
 	if path.Base(words[0]) == "env" {
 		words = words[1:]

@@ -77,6 +77,11 @@ func (p *Records) isDeclared(c *model.Creation) bool {
 	return ok
 }
 
+// isPrunableByAnyPath reports whether pruning would remove an object, even if its record has another path to it.
+func (p *Records) isPrunableByAnyPath(key model.CreationKey) bool {
+	return p.prunable()[key] || p.prunable()[p.pathAliases[key]]
+}
+
 // isReported reports whether Leftovers already covers c. An account covers its group memberships.
 func (p *Records) isReported(c *model.Creation) bool {
 	return slices.ContainsFunc(p.Leftovers, func(l *Leftover) bool {
@@ -123,7 +128,7 @@ func (p *Records) encodeFound(results []model.Result) (text []byte) {
 		}
 		for _, t := range o.Traces {
 			c := model.Creation{ID: o.ID, Object: t.Object, Part: storedPart(t.Part, p.Options.Sum)}
-			if p.prunable()[c.Key()] || isTraced[c.Key()] {
+			if p.isPrunableByAnyPath(c.Key()) || isTraced[c.Key()] {
 				continue
 			}
 			isTraced[c.Key()] = true
@@ -134,7 +139,7 @@ func (p *Records) encodeFound(results []model.Result) (text []byte) {
 		}
 	}
 	for _, c := range p.Options.Found {
-		isSettled := isTraced[c.Key()] || p.prunable()[c.Key()]
+		isSettled := isTraced[c.Key()] || p.isPrunableByAnyPath(c.Key())
 		if !isSettled && (!p.reportsPreexisting() || p.isDeclared(c)) {
 			add(*c)
 		}
