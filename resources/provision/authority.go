@@ -85,6 +85,10 @@ func (s *server) guardAuthority(r *contract.Reply, changes []change) error {
 	if len(chain) == 0 || now.After(chain[0].NotAfter) || findAuthorityExpiry(installed, r.CA).After(now) {
 		return nil
 	}
+	previous, _, _ := s.readIfThere(filepath.Join(s.sslDir(r), caFile))
+	if expiry := findAuthorityExpiry(installed, previous); !expiry.IsZero() && now.After(expiry) { // there is nothing to go back to
+		return nil
+	}
 	for _, name := range []string{caFile, certificateFile, keyFile} { // a restored certificate needs its key
 		if at := findReplaced(name); at >= 0 {
 			changes[at].isDistrusted = changes[at].have.Kind != disk.Missing

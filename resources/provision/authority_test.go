@@ -123,6 +123,16 @@ func TestExpiryOfAChainWithoutTheHelper(t *testing.T) {
 	}
 }
 
+func TestReplacingAnExpiredCAGetsNoNote(t *testing.T) {
+	s, ca := newSite(t), newSigning(t)
+	s.enroll(ca)
+	s.write("etc/ssl/ca.pem", s.reissue(ca, ca, -day).CACert)
+	s.signs(newSigning(t))
+	if o := s.apply(withPKI); o.Status != model.Changed || len(o.Notes) > 0 {
+		t.Errorf("%s, with the notes %q", o.Status, o.Notes)
+	}
+}
+
 func TestWhatIsBackedUpAndReportedUnderQuiet(t *testing.T) {
 	ca, other := newSigning(t), newSigning(t)
 	lapsed, withoutPolicies, withKey := ca, ca, other

@@ -66,12 +66,12 @@ func noteUntrustedInventory(b *model.Body) model.Problems {
 		return nil
 	}
 	return model.Problems{{Pos: b.Pos, ID: b.Ref.String(), Property: "inventory", Note: true, Advice: model.Advice{
-		Message:    "each host can choose all of this, because it depends on the host's ${env.…}, on a hierarchy or on a locked secret",
+		Message:    "each host can choose the whole inventory, because it depends on the host's ${env.…}, on a hierarchy or on a secret behind a passphrase",
 		Suggestion: "use a variable that your machine can evaluate; if the helper grants nothing by the inventory, add a fact such as ${host.fqdn}",
 	}}}
 }
 
-// noteControllerFiles returns the notes about the controller's files. In a plan, it also reports a missing helper, argument,
+// noteControllerFiles returns the notes about the controller's files. In a plan, it also reports a missing helper, script,
 // key or token, and an existing pause_file, because the host cannot check these files.
 func (s *server) noteControllerFiles(isPlan bool) []string {
 	notes := s.noteSignerExpiry()
@@ -104,19 +104,18 @@ func (s *server) listRequiredFiles() []requiredFile {
 	if s.features.JWT && !isHexKey(s.verify) {
 		required = append(required, requiredFile{"jwt_verify", s.verify})
 	}
-	for i, word := range s.helper[1:] {
-		isScript := i == 0 && !strings.Contains(s.helper[0], "/") && relativePath().MatchString(word)
-		if isScript || explicitPath().MatchString(word) {
-			required = append(required, requiredFile{"the helper's argument", s.resolveArgument(word)})
-		}
+	arguments := s.helper[1:]
+	first := slices.IndexFunc(arguments, func(word string) bool { return !strings.HasPrefix(word, "-") })
+	if interpreter().MatchString(filepath.Base(s.helper[0])) && first >= 0 && scriptPath().MatchString(arguments[first]) {
+		required = append(required, requiredFile{"the helper's script", s.resolveArgument(arguments[first])})
 	}
 	return required
 }
 
-// A slash alone does not make an argument a file: it may be a URL, a subnet, a subject or a line of shell.
+// Only the script of an interpreter has to exist. Another argument may be a log, the path of a URL, or a line of shell.
 var (
-	explicitPath = model.Pattern(`^(-[\w-]+=)?\.{0,2}/[^\s=]*$`)
-	relativePath = model.Pattern(`^[\w.][\w.-]*/[\w./-]+$`)
+	interpreter = model.Pattern(`^((ba|da|z)?sh|python|ruby|perl|node|php)[\d.]*$`)
+	scriptPath  = model.Pattern(`^[\w.-]*/[\w./-]+$`)
 )
 
 // resolveArgument returns an argument of the helper, or the value in --key=FILE, as an absolute path.

@@ -50,8 +50,8 @@ func (p *Payload) noteOtherTokens(h *hosts.Host) model.Problems {
 	return nil
 }
 
-// findNewFiles records a note for each file that the next run would send in addition. The caller holds Payload.serving, so
-// that the temporary files of another call do not count.
+// findNewFiles records a note for each file that the next run would send in addition, or with new content. The caller
+// holds Payload.serving, so that the temporary files of another call do not count.
 func (s *callServer) findNewFiles(d *site.Delegated) {
 	names, _ := s.site.ListNew(context.WithoutCancel(s.ctx), s.needs) // after an error, the next run sends nothing
 	s.newFiles = nil
@@ -59,6 +59,12 @@ func (s *callServer) findNewFiles(d *site.Delegated) {
 		s.newFiles = append(s.newFiles, model.Problem{Pos: d.Pos, ID: d.ID, Note: true, IsAlert: true, Advice: model.Advice{
 			Message:    name + " is new in the project after the helper has run, and the next plan or apply sends it to the hosts",
 			Suggestion: "move it away and let the helper write outside the project, or name it in " + bundle.IgnoreFile,
+		}})
+	}
+	for _, name := range s.site.ListModified(s.ctx, s.needs, s.began) {
+		s.newFiles = append(s.newFiles, model.Problem{Pos: d.Pos, ID: d.ID, Note: true, Advice: model.Advice{
+			Message:    name + " has changed during this run, and the hosts get that file",
+			Suggestion: "if the helper writes it, move it out of the project, or name it in " + bundle.IgnoreFile,
 		}})
 	}
 }

@@ -88,11 +88,12 @@ func TestNoteOnFilesThatAHelperCreates(t *testing.T) {
 }
 
 func TestPlanNamesMissingFilesOfTheController(t *testing.T) {
-	const argument, verify = "cannot find the helper's argument", "sh, features: [jwt], jwt_verify: "
+	const argument, verify = "cannot find the helper's script", "sh, features: [jwt], jwt_verify: "
 	for name, row := range map[string]struct{ helper, want string }{
 		"a script":                {"sh ../missing", argument},
 		"a script in the project": {"sh trusted/missing", argument},
-		"the value of a flag":     {"sh ../present --ca=../missing", argument},
+		"the value of a flag":     {"sh ../present --ca=../missing", ""},
+		"a script after a flag":   {"sh -e ../missing", argument},
 		"other slashes":           {"sh ../present https://ca.example.net/sign 10.0.0.0/8 /CN=a", ""},
 		"a line of shell":         {"[sh, -c, ../present --all]", ""},
 		"jwt_verify":              {verify + "../missing", "cannot find jwt_verify"},

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/bounded"
 	"github.com/settle-cm/settle/cmd/internal/remote/bundle"
@@ -91,6 +92,25 @@ func (s *Site) FindLeaks(all []Delegated, entries []bundle.Entry) (problems mode
 		}
 	}
 	return problems
+}
+
+// ListModified returns the files that a host with these needs gets, and that were modified after since. It leaves out the files
+// to which settle's own output is redirected.
+func (s *Site) ListModified(ctx context.Context, needs Needs, since time.Time) (names []string) {
+	entries, _, _ := s.List(ctx, needs) // packing has reported an error
+	stdout, _ := os.Stdout.Stat()       // os.SameFile is false for nil
+	stderr, _ := os.Stderr.Stat()
+	for _, e := range entries {
+		info, err := os.Stat(e.Path(s.Dir))
+		if err != nil || os.SameFile(info, stdout) || os.SameFile(info, stderr) {
+			continue
+		}
+		if e.Type.IsRegular() && info.ModTime().After(since) && info.ModTime().Before(time.Now()) {
+			name, _ := within(s.Dir, e.Path(s.Dir))
+			names = append(names, name)
+		}
+	}
+	return names
 }
 
 // ListNew scans the directory again. It returns the files that a host with these needs would get now, but does not get in
