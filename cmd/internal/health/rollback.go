@@ -18,15 +18,14 @@ type Rollback struct {
 }
 
 // Update returns the health checks to store after the undo, given the checks from before the undone run and the current
-// checks. A check is rolled back only with what it tests, so that a change that is still in place stays monitored. Each
-// of the three may be nil.
+// checks. A check is not rolled back if it tests a change that is still in place. Each of the three may be nil.
 func (r *Rollback) Update(before, current *Questions) *Questions {
 	if len(r.Restored) == 0 || current == nil {
 		return cmp.Or(current, before)
 	}
 	next := &Questions{Name: current.Name}
 	for _, q := range current.Questions {
-		if !r.hasRestored(q) || !before.Has(q.ID) && r.isOfAnotherRun(q, current.addedBy[q.ID]) {
+		if testsAny(q, r.Left) || !before.Has(q.ID) && r.keepsAdded(q, current.addedBy[q.ID]) {
 			next.copyFrom(current, q)
 		}
 	}
@@ -34,7 +33,7 @@ func (r *Rollback) Update(before, current *Questions) *Questions {
 		return nil
 	}
 	for _, q := range cmp.Or(before, &Questions{}).Questions {
-		if !next.Has(q.ID) && (current.Has(q.ID) || r.hasRestored(q)) {
+		if !next.Has(q.ID) && (current.Has(q.ID) || !testsAny(q, r.Left)) {
 			next.copyFrom(before, q)
 		}
 	}
@@ -42,12 +41,15 @@ func (r *Rollback) Update(before, current *Questions) *Questions {
 	return next
 }
 
-// hasRestored reports whether the undo has restored the whole run, or all of its changes to the resources that q tests.
-func (r *Rollback) hasRestored(q model.Question) bool {
-	testsAny := func(ids map[string]bool) bool {
-		return ids[q.ID] || slices.ContainsFunc(q.Causes, func(id string) bool { return ids[id] })
-	}
-	return len(r.Left) == 0 || testsAny(r.Restored) && !testsAny(r.Left)
+// testsAny reports whether q belongs to one of the resources, or covers one.
+func testsAny(q model.Question, ids map[string]bool) bool {
+	return ids[q.ID] || slices.ContainsFunc(q.Causes, func(id string) bool { return ids[id] })
+}
+
+// keepsAdded reports whether a check that did not exist before the undone run stays. After a partial undo it stays unless it
+// tests a restored resource, because it may test any other change.
+func (r *Rollback) keepsAdded(q model.Question, addedBy string) bool {
+	return r.isOfAnotherRun(q, addedBy) || len(r.Left) > 0 && !testsAny(q, r.Restored)
 }
 
 // isOfAnotherRun reports whether q was added by a run that this undo does not roll back. The built-in check of a

@@ -39,3 +39,21 @@ func TestRollbackRedactsTheSecretsOfBothVersions(t *testing.T) {
 		t.Errorf("got %q", got)
 	}
 }
+
+func TestPartialRollbackOfAnEarlierCheck(t *testing.T) {
+	rollback := Rollback{Restored: map[string]bool{"file#conf": true}, Left: map[string]bool{"exec#notify": true}}
+	for _, c := range []struct {
+		name      string
+		current   []model.Question
+		wantTries int
+	}{
+		{"an edited check", []model.Question{{ID: "check:site", Tries: 2}}, 1},
+		{"a deleted check", nil, 1},
+		{"an edited check of a change that stays", []model.Question{{ID: "check:site", Tries: 2, Causes: []string{"exec#notify"}}}, 2},
+	} {
+		before := &Questions{Questions: []model.Question{{ID: "check:site", Tries: 1}}}
+		if got := rollback.Update(before, &Questions{Questions: c.current}).Questions; len(got) != 1 || got[0].Tries != c.wantTries {
+			t.Errorf("%s: got %+v", c.name, got)
+		}
+	}
+}

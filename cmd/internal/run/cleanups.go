@@ -108,7 +108,7 @@ func (r *run) noteStoredCleanups() {
 // newCleanupNote returns the note on an outstanding cleanup. isOff is set if a condition disables the closer.
 func newCleanupNote(closer, opener string, isOff bool) model.Problem {
 	id := shelltext.Quote(closer)
-	next := "the next apply runs it, and --only " + id + " runs it alone"
+	next := "the next apply runs it, and settle apply --only " + id + " runs it alone"
 	if isOff {
 		next = "it runs once its condition is true"
 	}

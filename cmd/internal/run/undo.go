@@ -55,7 +55,7 @@ func (j *Request) RunUndo(ctx context.Context, l *scope.Project, show Progress, 
 		Watch: func(steps []model.Resource) engine.Watch { return show.Watch(steps, nil) },
 	}
 	undone, err := undo.Run(ctx, record, q.Order, opts)
-	if err == nil && hasPassedOver(q.Order, undone.Results) {
+	if err == nil && hasRestoredNothing(q.Order, undone.Results) {
 		r.suggestAnotherUndo(undo.FindEarlier(ctx, record, opts), q.Order)
 	}
 	err = errors.Join(err, r.restorePreviousCommit(record))
@@ -90,9 +90,9 @@ func (r *run) verifyFirewalls(ctx context.Context, changed []model.Object) {
 	}
 }
 
-// hasPassedOver reports whether a manual rollback of a whole run has found nothing to restore. The next undo then takes
+// hasRestoredNothing reports whether a manual rollback of a whole run has found nothing to restore. The next undo then takes
 // the run before.
-func hasPassedOver(order undo.Order, results []model.Result) bool {
+func hasRestoredNothing(order undo.Order, results []model.Result) bool {
 	hasWork := func(o model.Result) bool { return o.Keep == "" && o.Status != model.Stable }
 	return !order.IsAutomatic && order.Only == nil && !slices.ContainsFunc(results, hasWork)
 }
@@ -105,7 +105,7 @@ func (r *run) suggestAnotherUndo(earlier *undo.Earlier, order undo.Order) {
 	}
 	advice := "to roll that run back, undo once more"
 	if earlier.Undos > 1 {
-		advice = fmt.Sprintf("to roll that run back, undo again, %d more times", earlier.Undos)
+		advice = fmt.Sprintf("to roll that run back, undo %d more times", earlier.Undos)
 	}
 	if r.Mode == mode.Plan {
 		advice += " after this undo"

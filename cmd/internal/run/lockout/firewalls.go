@@ -32,7 +32,8 @@ func FindLostFirewalls(ctx context.Context, run *scope.Run, changed []model.Obje
 	// settle undo loads no manifest, so use the stored objects. A store without an identity returns those of all manifests.
 	declared := journal.Store{Dir: run.State().Dir}.ReadOtherObjects()
 	for _, name := range resources.ListFirewalls() {
-		if prune.IsKindClaimed(declared, name) && lacksRules(ctx, run.World, name) {
+		isDeclared := prune.IsKindClaimed(declared, name) || prune.IsKindClaimed(declared, name+"_rule")
+		if isDeclared && lacksRules(ctx, run.World, name) {
 			messages = append(messages, "the rules of "+name+" are not loaded after the undo, so its closed ports may be open: run "+loadCommands[name])
 		}
 	}

@@ -76,7 +76,7 @@ func TestAnUndoOfNothingNamesTheEarlierRun(t *testing.T) {
 		{"the earlier run is pinned", "conf=a | conf=a migrate | undo", ""},
 		{
 			"the run in between is pinned", "motd=a | motd=a conf=a | motd=a conf=a migrate | undo",
-			"file#motd; to roll that run back, undo again, 2 more times",
+			"file#motd; to roll that run back, undo 2 more times",
 		},
 	} {
 		t.Run(c.name, func(t *testing.T) {

@@ -50,10 +50,17 @@ func (s *Supervisor) hasAppliedFix(ctx context.Context, h *holdState) bool {
 	return !slices.ContainsFunc(s.run.Walked.Results, func(o model.Result) bool { return o.Blocks() && h.found.Concerns(&o) })
 }
 
-// isKeptByDependent reports whether h is sticky, and a dependent of a held resource has failed. This also applies
-// without a retry: after a failed reload, the next apply finds that no held resource needs a change, and fails again.
+// isKeptByDependent reports whether h is sticky, and a dependent of a held resource has failed. After such a failure, no held
+// resource needs a change any more. So a run without a retry also keeps h until the dependent has had its refresh.
 func (s *Supervisor) isKeptByDependent(h *holdState) bool {
-	return h.found.IsSticky && h.found.HasFailedDependent(s.run.Project.Whole, s.run.Walked.Results)
+	whole := s.run.Project.Whole
+	switch {
+	case !h.found.IsSticky:
+		return false
+	case h.found.HasFailedDependent(whole, s.run.Walked.Results):
+		return true
+	}
+	return !s.isRetrying(h) && s.run.Journal != nil && h.found.OwesRefresh(whole, s.run.Journal.Memory())
 }
 
 // finishRetries ends each sticky hold whose retry has succeeded. failures are the holds of this run's failed changes.

@@ -60,6 +60,10 @@ func TestWhatKeepsAStickyHold(t *testing.T) {
 			"conf=typo motd=a; held file#conf, file#motd",
 		},
 		{
+			"an apply that leaves the failed reload out", mistyped + " | conf=typo motd=a picky=false --only=file#motd | conf=good2 motd=b",
+			"conf=typo motd=a; held file#conf, file#motd",
+		},
+		{
 			"a higher again, if an indirect dependent fails", released + "conf=good3 motd=a reload smoke again=1 | conf=good2 motd=b again=1",
 			"conf=good3 motd=a; held file#conf, file#motd",
 		},

@@ -29,6 +29,20 @@ func markDownstream(whole *model.Manifest, isChosen func(id string) bool) []bool
 	return follows
 }
 
+// OwesRefresh reports whether a held resource owes a refresh that an ordinary apply has to deliver.
+func (h *Hold) OwesRefresh(whole *model.Manifest, memory model.Memory) bool {
+	for n := range whole.Resources {
+		r := &whole.Resources[n]
+		if r.IgnoreFailure || r.OnRequest || r.Off != "" {
+			continue
+		}
+		if slices.ContainsFunc(memory.OwedTo(r), func(o model.OwedRefresh) bool { return h.HasChange(o.By) }) {
+			return true
+		}
+	}
+	return false
+}
+
 // HasFailedDependent reports whether a resource that depends on a held resource has failed without `ignore_failure`.
 func (h *Hold) HasFailedDependent(whole *model.Manifest, results []model.Result) bool {
 	isDependent := map[string]bool{}
