@@ -18,3 +18,21 @@ func TestWhatWasCutIsMarked(t *testing.T) {
 		t.Error(got)
 	}
 }
+
+func TestRemarkOnOutstandingCleanups(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		name string
+		run  *status.Run
+		want string
+	}{
+		{"no run", nil, ""},
+		{"only a refresh is pending", &status.Run{Summary: map[string]int{"owed": 1}}, ""},
+		{"two cleanups", &status.Run{Summary: map[string]int{"owed": 2, "owed_cleanups": 2}}, "2 cleanups outstanding"},
+	} {
+		remarks := explain(&status.Release{State: status.OK, Run: c.run})
+		if got, _, _ := strings.Cut(strings.Join(remarks, "; "), ":"); got != c.want {
+			t.Errorf("%s: got %q, want %q", c.name, got, c.want)
+		}
+	}
+}

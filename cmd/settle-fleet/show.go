@@ -14,6 +14,7 @@ import (
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/agent"
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/config"
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/status"
+	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/posix"
 )
 
@@ -53,6 +54,10 @@ func explain(r *status.Release) []string {
 	add(r.Why != "", "%s", r.Why)
 	for _, failure := range r.FailureLines() {
 		add(true, "%s", failure)
+	}
+	if r.Run != nil {
+		cleanups := r.Run.Summary["owed_cleanups"]
+		add(cleanups > 0, "%s outstanding: roll out a release with the closing command, or clean up by hand and run settle forget", model.CountNoun(cleanups, "cleanup"))
 	}
 	add(r.Signer != "", "signed by %s", r.Signer)
 	add(r.Stale, "stale: the release has expired")
