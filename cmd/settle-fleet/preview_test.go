@@ -5,6 +5,7 @@ package main
 import (
 	"encoding/json"
 	"os"
+	"strconv"
 	"strings"
 	"testing"
 )
@@ -89,5 +90,36 @@ may run: 3 resources on 3 machines
 	}
 	if out, code := w.try("rollout", "web@2"); code != exitUsage || !strings.Contains(out, "missing flags: --sign=KEY") {
 		t.Errorf("without a key: exits %d\n%s", code, out)
+	}
+}
+
+func TestPreviewSeesTheStateOfTheCurrentRelease(t *testing.T) {
+	t.Parallel()
+	const (
+		head      = "edition: 3\nname: web\nprune: true\nvars: {root: {type: string, required: true}}\nresources:\n"
+		page      = "  - file: [page: {path: '${var.root}/page', content: a}]\n"
+		motd      = "  - file: [motd: {path: '${var.root}/motd', content: a}]\n"
+		relative  = "  - file: [local: {path: local.conf, content: a}]\n"
+		snapshot  = "{ ls web1; readlink web1/agent/releases/web/current; }"
+		migration = "  - exec: [migrate: {command: sh ./migrate.sh, inputs: migrate.sh}]\n"
+	)
+	w := newWorld(t, "", "web1")
+	w.agents("web1")
+	for n, c := range []struct{ name, resources, script, want, unwanted string }{
+		{"a new command", page + motd + migration, "true", "exec#migrate", "remove"},
+		{"the same files", page + motd + migration, "true", "nothing to do", "exec#migrate"},
+		{"a removal", page + migration + relative, "true", "remove: 1 resource", "exec#migrate"},
+		{"a changed input, and a relative path that stays declared", page + migration + relative, ":", "input migrate.sh changed\n", "remove"},
+	} {
+		w.write("site/settle.yaml", head+c.resources)
+		w.write("site/migrate.sh", c.script)
+		w.ok("publish", "site", "--name", "web", "--sign", "key", "--allow-relative")
+		version := "web@" + strconv.Itoa(n+2)
+		w.sh(snapshot + " >before")
+		if got := w.ok("rollout", version, "--plan"); !strings.Contains(got, c.want) || strings.Contains(got, c.unwanted) {
+			t.Errorf("%s: want %q without %q:\n%s", c.name, c.want, c.unwanted, got)
+		}
+		w.sh(snapshot + " | diff before -")
+		w.ok("rollout", version, "--sign", "key")
 	}
 }

@@ -127,6 +127,9 @@ func load(ctx context.Context, path string, o LoadOptions) *Loaded {
 	if err != nil {
 		return o.RefuseUnreadable(path, err)
 	}
+	if p := findPreview(o.Mode, src.Identity); p != nil {
+		src.Identity, o.World.Site = p.Settled(src.Identity), p
+	}
 	if refused := o.SupplyHosts(src, &o.Inputs); refused != nil {
 		l := o.Refuse(path, refused)
 		l.Source = src // in a directory, it may be the file of hosts of another manifest

@@ -110,6 +110,9 @@ func (a *Agent) plan(ctx context.Context, name string, version int64, dir string
 	if err != nil {
 		return notPlanned(version, err)
 	}
+	if current := a.State.CurrentDir(name); dir != current {
+		m.Preview, m.Current = dir, current
+	}
 	code, report, err := a.Settle.Walk(ctx, "plan", m, filepath.Join(a.State.Dir, "releases", name, "plan.json"), append(flags, "--quiet")...)
 	switch {
 	case err != nil:

@@ -32,10 +32,13 @@ type accepted struct {
 	Signer  string         `json:"signer"`
 }
 
+// CurrentDir returns the path from which every version of a release name is applied.
+func (s *State) CurrentDir(name string) string { return filepath.Join(s.nameDir(name), "current") }
+
 // InForce returns the release of a name that is in force, nil for none. It is
 // not verified again: the signer may have left since.
 func (s *State) InForce(name string) (*InForce, error) {
-	current := filepath.Join(s.nameDir(name), "current")
+	current := s.CurrentDir(name)
 	target, err := os.Readlink(current)
 	if errors.Is(err, fs.ErrNotExist) || err == nil && isLost(filepath.Join(s.nameDir(name), filepath.Dir(target))) {
 		return nil, nil

@@ -19,10 +19,13 @@ func (m Manifest) Environ() []string {
 	return []string{"SETTLE_FLEET_MACHINE=" + cmp.Or(m.Machine, "machine"), "SETTLE_FLEET_GROUPS=" + strings.Join(m.Groups, ",")}
 }
 
-// on returns a copy of s with m.Environ added to its environment.
+// on returns a copy of s with m.Environ and the paths of a preview added to its environment.
 func (s *Settle) on(m Manifest) *Settle {
 	own := *s
 	own.Env = slices.Concat(s.Env, m.Environ())
+	if m.Preview != "" {
+		own.Env = append(own.Env, "SETTLE_FLEET_PREVIEW="+m.Preview, "SETTLE_FLEET_CURRENT="+m.Current)
+	}
 	return &own
 }
 

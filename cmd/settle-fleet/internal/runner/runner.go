@@ -50,6 +50,9 @@ type Manifest struct {
 
 	Machine string   // its name; "" while a release is checked for all machines
 	Groups  []string // LABEL=VALUE
+
+	// Preview is the temporary directory of a release that is only planned, or "". Current is its path in the rollout.
+	Preview, Current string
 }
 
 func (m Manifest) args() []string {
