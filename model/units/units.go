@@ -38,6 +38,9 @@ type Unit struct {
 	Sockets  string // the sockets among them that listen or start at boot, if the manager was asked for those
 	Listen   string // of a socket: its addresses as the manager has loaded them, each followed by its type
 	Parts    string // of a oneshot: the units that it wants or requires, and that are PartOf it
+
+	Activates  string // for a socket, a timer or a path: the unit that it starts
+	Dependents string // the units that stop when it stops
 }
 
 // Respawning is the Sub of a service whose program has ended, and that OpenRC is about to start again.

@@ -37,6 +37,7 @@ func TestUnitFilesAreToldByTheirPath(t *testing.T) {
 		"/etc/systemd/system/x.service.d": true, "/etc/systemd/system/a.target.wants/x.service": true,
 		"/etc/systemd/system/x.service.d/.a.conf": false, "/etc/systemd/system/x.env": false, "/etc/systemd/system.conf": false,
 		"/etc/systemd/system": false, "/srv/x.service": false,
+		"/etc/init.d/x": true, "/etc/rc.d/init.d/x": true, "/etc/init.d": false,
 	} {
 		if IsUnitFile(path) != want {
 			t.Errorf("%s: %v", path, !want)

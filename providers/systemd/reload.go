@@ -17,8 +17,11 @@ import (
 func Directories() []string { return slices.Clone(directories) }
 
 // IsUnitFile reports whether systemd reads an absolute path when it loads units: a unit file, a drop-in, a symlink in
-// NAME.wants, a directory of these, or the target of systemctl link.
+// NAME.wants, a directory of these, the target of systemctl link, or an init script, from which systemd generates a unit.
 func IsUnitFile(path string) bool {
+	if dir := filepath.Dir(path); dir == "/etc/init.d" || dir == "/etc/rc.d/init.d" {
+		return true
+	}
 	for _, dir := range directories {
 		rest, found := strings.CutPrefix(path, dir)
 		if rest, inside := strings.CutPrefix(rest, "/"); found && inside {
@@ -34,6 +37,20 @@ func IsUnitFile(path string) bool {
 	}
 	name := filepath.Base(path)
 	return units.Suffix(name) != "" && linkedFile(filepath.Join(directories[0], name)) == path
+}
+
+// hasNewScript reports whether a reload will generate a missing service from its init script. That is so if a command or an
+// archive has installed the script, or if the script has only now become executable.
+func hasNewScript(u units.Unit) bool {
+	if u.Load != "not-found" {
+		return false
+	}
+	info, err := os.Stat(filepath.Join("/etc/init.d", strings.TrimSuffix(u.ID, ".service")))
+	if err != nil || info.Mode()&0o100 == 0 {
+		return false
+	}
+	_, err = os.Stat("/lib/systemd/system-generators/systemd-sysv-generator")
+	return err == nil
 }
 
 // reloadTimeout is the time that systemd gives its generators.

@@ -20,7 +20,7 @@ import (
 // properties lists what Show asks of each unit.
 const properties = "Id,LoadState,ActiveState,SubState,UnitFileState,FragmentPath,DropInPaths,Type,RemainAfterExit," +
 	"NeedDaemonReload,CanReload,CanStart,RefuseManualStart,Result,ExecMainStatus,NRestarts,InvocationID,ActiveEnterTimestampMonotonic,TriggeredBy,MainPID,Listen," +
-	"Wants,Requires,ConsistsOf"
+	"Wants,Requires,ConsistsOf,Triggers,RequiredBy,RequisiteOf,BoundBy"
 
 // Manager runs systemctl. Run runs a command to its end. Command builds it from
 // its words and extra environment variables.
@@ -71,6 +71,7 @@ func (m Manager) showWith(ctx context.Context, timeout time.Duration, names []st
 		if blocks[len(names)]["NeedDaemonReload"] == "yes" { // so it says nothing about this unit
 			list[i].Stale = list[i].Modified.After(lastLoad()) || hasNewDropIn(list[i].ID, blocks[i]["DropInPaths"])
 		}
+		list[i].Stale = list[i].Stale || hasNewScript(list[i])
 	}
 	return list, nil
 }
@@ -192,7 +193,8 @@ func parseUnit(v map[string]string, now time.Duration) units.Unit {
 		CanReload: v["CanReload"] == "yes",
 		CanStart:  v["CanStart"] != "no" && v["RefuseManualStart"] != "yes",
 		PID:       number("MainPID"), Triggers: strings.Join(parseList(v["TriggeredBy"]), " "), Listen: v["Listen"],
-		Parts: listParts(v),
+		Parts: listParts(v), Activates: strings.Join(parseList(v["Triggers"]), " "),
+		Dependents: strings.Join(parseList(v["RequiredBy"]+" "+v["RequisiteOf"]+" "+v["BoundBy"]+" "+v["ConsistsOf"]), " "),
 	}
 }
 

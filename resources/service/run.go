@@ -160,6 +160,9 @@ func (r *run) changeState(ctx context.Context, s step, before units.Unit) error 
 		restarts = 0
 	}
 	_, err := r.do(ctx, s)
+	if err != nil && (s.verb == "start" || s.verb == "restart") {
+		err = r.retrySocket(ctx, before, err)
+	}
 	r.service.machine.query.forget()
 	r.changed = r.changed || s.verb == "reload" // a failed reload may have had an effect, too
 	if err != nil || s.verb == "stop" {

@@ -172,7 +172,7 @@ func (s *service) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 	}
 	_, isMissing := errors.AsType[*missingError](err)
 	switch {
-	case isMissing && ask.Preview:
+	case isMissing && ask.Preview && !u.Stale:
 		planned, err := s.await(ask, m, err)
 		planned.Reversal = decision.Reversal
 		return planned, err

@@ -1,6 +1,7 @@
 package service
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -41,4 +42,68 @@ func (r *run) loadBeforeStop(ctx context.Context, s step, u units.Unit) error {
 		return nil
 	}
 	return r.load(ctx, r.linked)
+}
+
+// retrySocket starts a socket that systemd has refused to start because its service is running. It returns failure if the
+// start failed for another reason. followPorts handles sshd, which needs further precautions.
+func (r *run) retrySocket(ctx context.Context, u units.Unit, failure error) error {
+	if units.Suffix(u.ID) != ".socket" || u.Activates == "" || isSSHD(u.ID) {
+		return failure
+	}
+	list, err := r.manager.Show(ctx, showTimeout, u.ID, u.Activates)
+	if err != nil {
+		return failure
+	}
+	socket, daemon := list[0], list[1]
+	isRefused := socket.Load == "loaded" && socket.Active == "inactive" && daemon.IsRunning()
+	if !isRefused || r.manager.FindFailedDependency(ctx, showTimeout, socket.ID) != "" {
+		return failure
+	}
+	// The service still listens on the previous addresses, so keep it running if the socket cannot open the new ones.
+	if g := (gate{SSHD: r.service.machine.SSHD, service: daemon, socket: socket}); g.Listeners != nil {
+		if err := g.refuseTaken(listAddresses(socket)); err != nil {
+			return err
+		}
+	}
+	return r.startBeforeService(ctx, socket, daemon)
+}
+
+// startBeforeService stops a service, starts its socket, and starts all units again that have stopped. It ignores
+// cancellation, because nothing listens until it completes.
+func (r *run) startBeforeService(ctx context.Context, socket, daemon units.Unit) error {
+	stopped, err := r.listStoppedWith(ctx, daemon)
+	if err != nil {
+		return err
+	}
+	do := func(verb, unit string) error {
+		if _, err := r.manager.Do(context.WithoutCancel(ctx), r.stage, r.timeout, verb, unit); err != nil {
+			return fmt.Errorf("%s %s: %w", verb, unit, err)
+		}
+		return nil
+	}
+	r.changed = true
+	r.said = append(r.said, fmt.Sprintf("restarting %s, because a socket cannot start while its service runs", strings.Join(stopped, ", ")))
+	err = cmp.Or(do("stop", daemon.ID), do("start", socket.ID))
+	for _, unit := range stopped {
+		_ = do("reset-failed", unit) // the start reports any remaining start limit
+		err = cmp.Or(err, do("start", unit))
+	}
+	return err
+}
+
+// listStoppedWith returns the names of u and of the running units that systemd stops together with u.
+func (r *run) listStoppedWith(ctx context.Context, u units.Unit) (names []string, _ error) {
+	for queue := []units.Unit{u}; len(queue) > 0; queue = queue[1:] {
+		next := queue[0]
+		if !next.IsRunning() || slices.Contains(names, next.ID) {
+			continue
+		}
+		names = append(names, next.ID)
+		dependents, err := r.manager.Show(ctx, showTimeout, strings.Fields(next.Dependents)...)
+		if err != nil {
+			return nil, err
+		}
+		queue = append(queue, dependents...)
+	}
+	return names, nil
 }

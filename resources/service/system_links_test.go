@@ -149,3 +149,19 @@ chmod 755 loop kept`)
 	h.sh("echo exit 1 >>/etc/init.d/able")
 	h.fails("stop: ", "able: {ensure: stopped}")
 }
+
+func (h *host) testNewInitScript() {
+	for _, c := range []struct{ unit, setup, resource string }{
+		{"by-file", "true", `file: [/etc/init.d/by-file: {content: "#!/bin/sh\n", mode: "0755"}], `},
+		{"by-mode", "echo '#!/bin/sh' >/etc/init.d/by-mode", `file: [/etc/init.d/by-mode: {content: "#!/bin/sh\n", mode: "0755"}], `},
+		{"by-hand", "cp -p /etc/init.d/by-file /etc/init.d/by-hand", ""},
+	} {
+		h.sh(c.setup)
+		for _, command := range []string{"plan", "apply"} {
+			if out, code := h.manifest(command, "edition: 3\nname: "+c.unit+"\nresources: ["+c.resource+"service: ["+c.unit+": {steady: 0}]]\n"); code != 0 {
+				h.t.Errorf("%s of %s exits %d:\n%s", command, c.unit, code, out)
+			}
+		}
+		h.expect(c.unit, "ActiveState", "active")
+	}
+}

@@ -2,7 +2,14 @@
 
 package service_test
 
-import "strings"
+import (
+	"net"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/settle-cm/settle/testdata/loopback"
+)
 
 // settle warns when a socket could start a service that is declared as stopped.
 func (h *host) testSockets() {
@@ -58,4 +65,40 @@ systemctl -q enable --now reader`)
 	}
 	h.expect("reader", "ActiveState", "active")
 	h.expect("inbox.socket", "ActiveState", "active")
+}
+
+// The service does not require its socket, so systemd does not restart the two together.
+func (h *host) testChangedSocket() {
+	h.sh(`cd /etc/systemd/system
+printf '[Service]\nExecStart=/bin/sleep 1000\n' >clerk.service
+printf '[Unit]\nRequires=clerk.service\n[Service]\nExecStart=/bin/sleep 1000\n' >customer.service
+printf '[Socket]\nListenStream=/run/desk.sock\nService=clerk.service\n' >desk.socket
+systemctl daemon-reload; systemctl start desk.socket; systemctl start customer`)
+	taken, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		h.t.Fatal(err)
+	}
+	defer taken.Close()
+	for _, c := range []struct {
+		name, address, state string
+		code                 int
+	}{
+		{"a new address", "127.0.0.1:" + strconv.Itoa(loopback.Port(h.t.(*testing.T))), "active", 0},
+		{"a taken port leaves the service running", taken.Addr().String(), "inactive", 1},
+		{"the stopped socket starts", "/run/desk.sock", "active", 0},
+	} {
+		const showPID = "systemctl show -p MainPID clerk"
+		before := h.sh(showPID)
+		out, code := h.manifest("apply", `name: desk
+resources:
+  - file: [desk: {path: /etc/systemd/system/desk.socket, content: "[Socket]\nService=clerk.service\nListenStream=`+c.address+`\n"}]
+  - service: [desk.socket: {subscribe: file#desk, steady: 0}]
+`)
+		if isRestarted := h.sh(showPID) != before; code != c.code || isRestarted != (c.code == 0) {
+			h.t.Errorf("%s: exit %d, the service was restarted: %t\n%s", c.name, code, isRestarted, out)
+		}
+		h.expect("desk.socket", "ActiveState", c.state)
+		h.expect("clerk", "ActiveState", "active")
+		h.expect("customer", "ActiveState", "active")
+	}
 }

@@ -280,6 +280,8 @@ func TestServicesThatFailAndOtherManagers(t *testing.T) {
 		{"an undo puts units back", (*host).testUndo},
 		{"an apply starts a stopped service during a hold", (*host).testStartDuringHold},
 		{"a socket that would start a service is named", (*host).testSockets},
+		{"a changed socket comes up while its service runs", (*host).testChangedSocket},
+		{"a new init script is found", (*host).testNewInitScript},
 		{"a socket does not start a service by the alias that disable has removed", (*host).testAliasBehindSocket},
 		{"a oneshot stands for its parts", (*host).testParts},
 		{"a departing daemon, and a refresh that a guard holds", (*host).testDeparture},
