@@ -2,6 +2,7 @@
 import os
 
 from admission import note_lockout, refuse_lockout
+from planned import read_planned
 from reload import check_reload, reload, reload_on_request
 from system import prop, refuse, require
 from zones import IS_RUNNING, Layer, call, check_name, check_state, find_damage, find_flush, read_unit, serve
@@ -22,7 +23,7 @@ def find_need_to_reload() -> str:
 
 
 def with_zone(is_running: bool) -> Layer:
-    layer = Layer(is_running)
+    layer = read_planned(is_running)
     layer.default = ZONE or layer.default
     return layer
 

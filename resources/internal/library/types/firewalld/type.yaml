@@ -14,7 +14,7 @@ get_many: true
 undo: true
 lockout: true
 refresh: true
-files: [../shared/firewalld.sh, ../shared/zones.py, ../shared/admission.py, ../shared/reload.py, ../shared/sshd.py, ../shared/system.py, ../shared/many.py, ../shared/sharing.py]
+files: [../shared/firewalld.sh, ../shared/zones.py, ../firewalld_rule/parts.py, ../firewalld_rule/planned.py, ../shared/admission.py, ../shared/reload.py, ../shared/sshd.py, ../shared/system.py, ../shared/many.py, ../shared/sharing.py]
 run_as: root
 needs: {programs: firewall-cmd, paths: '${var.default_zone == nil ? "" : "/etc/firewalld/zones/" + var.default_zone + ".xml"}'}
 identity: []

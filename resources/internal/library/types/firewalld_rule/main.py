@@ -5,6 +5,7 @@ import os
 from ipaddress import ip_network
 
 from parts import join, list_entries, list_objects, make_entries, make_parts, parse, spell
+from planned import foresee, list_steps, read_planned
 from sharing import leave_to_get
 from system import prop, refuse, require
 from zones import IS_RUNNING, PATH, Layer, call, check_name, check_state, find_flush, read_layer, read_unit, serve
@@ -59,31 +60,10 @@ def list_sides() -> list:
     return [Side(False)] + ([Side(True)] if IS_RUNNING else [])
 
 
-def list_steps(layer: Layer, gains: set, losses: set) -> list:
-    """Returns the verb, the zone, the key and the value of each entry that goes or comes. The rest of a range comes again."""
-    steps, rest = [], set()
-    for zone in sorted({part.zone for part in losses}):
-        for key, value, parts in list_entries(zone, layer[zone]):
-            if parts & losses:
-                steps.append(("remove", zone, key, value))
-                rest |= parts - losses
-    return steps + [("add", *entry) for entry in make_entries(gains | rest)]
-
-
-def foresee(layer: Layer, gains: set, losses: set) -> None:
-    for verb, zone, key, value in list_steps(layer, gains, losses):
-        others = [other for other in layer[zone].get(key, []) if other != value]
-        layer[zone][key] = others + [value] * (verb == "add")
-
-
 def guard(side: Side) -> None:
     """Refuses to close ssh. In a plan, the earlier rules have not been applied yet."""
     from admission import refuse_lockout
-    before, after = Layer(side.layer.is_running), Layer(side.layer.is_running)
-    for line in os.environ.get("SETTLE_AHEAD", "").splitlines():
-        parts = parse([line[1:]])
-        for layer in before, after:
-            foresee(layer, *((parts, set()) if line[0] == "+" else (set(), parts)))
+    before, after = read_planned(side.layer.is_running), read_planned(side.layer.is_running)
     foresee(after, side.gains, side.losses)
     refuse_lockout(before, after, "" if side.layer.is_running else " at the next boot")
 

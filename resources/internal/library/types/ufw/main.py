@@ -4,6 +4,7 @@ import sys
 
 from firewall import EDITION, IPTABLES, POLICIES, RULES, list_versions, read_rules, read_settings, ufw
 from lockout import note_lockout, refuse_lockout
+from order import take_plan
 from system import prop, read, run
 
 CHAINS = {"incoming": "INPUT", "outgoing": "OUTPUT", "routed": "FORWARD"}
@@ -68,7 +69,7 @@ def get() -> None:
     elif unit == "masked":
         print(f"@{'warning' if EDITION >= 3 else 'note'}=ufw.service is masked, so it does not start the firewall at boot: run systemctl unmask ufw")
     filters = current["enabled"] == "true" and not faults
-    rules = {version: read_rules(version)[1] for version in list_versions(settings)}
+    rules = {version: take_plan(version, read_rules(version)[1]) for version in list_versions(settings)}
     if filters and prop("force") != "true":
         note_lockout((rules, current["incoming"]))
     if changed or not filters:

@@ -14,7 +14,7 @@ get_many: true
 undo: true
 list: true
 lockout: true
-files: [../shared/ufw.sh, ../shared/firewall.py, ../shared/lockout.py, ../shared/sshd.py, ../shared/system.py, ../shared/many.py, ../shared/sharing.py]
+files: [../shared/ufw.sh, ../shared/firewall.py, ../shared/lockout.py, ../ufw_rule/order.py, ../shared/sshd.py, ../shared/system.py, ../shared/many.py, ../shared/sharing.py]
 run_as: root
 needs: {programs: ufw}
 identity: []

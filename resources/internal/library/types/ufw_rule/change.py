@@ -4,7 +4,7 @@ import os
 import sys
 
 from declared import IS_PRESENT, Item, list_sides
-from firewall import IPTABLES, MARK, RULES, Rule, read_rules, ufw
+from firewall import IPTABLES, MARK, RULES, read_rules, ufw
 from order import arrange
 from system import prop, run
 
@@ -36,26 +36,11 @@ def foresee(version: int, former: list, entries: list) -> list:
 
 
 def report_plan(version: int, former: list, rules: list) -> None:
-    """Tells the later rules of a plan which incoming rules go and come, so that they can foresee a lockout."""
+    """Tells the later rules of a plan, and the type ufw, which incoming rules go and come, so that they can foresee a lockout."""
     for sign, some, others in ("-", former, rules), ("+", rules, former):
         for rule in some:
             if rule not in others and rule.direction == "in":
                 print(f"@leaves={version} {sign} {rule.text.splitlines()[0][len(MARK):].partition(' comment=')[0]}")
-
-
-def take_plan(version: int, former: list) -> list:
-    """Returns the rules of a version as the earlier resources of a plan leave them."""
-    rules, added = {(rule.entry, rule.packets): rule for rule in former}, set()
-    for line in os.environ.get("SETTLE_AHEAD", "").splitlines():
-        its_version, sign, text = line.split(" ", 2)
-        rule = Rule(MARK + text)
-        if its_version == str(version) and sign == "+":
-            rules[rule.entry, rule.packets] = rule
-            added.add(rule)
-        elif its_version == str(version):
-            rules.pop((rule.entry, rule.packets), None)
-    left = list(rules.values())
-    return arrange(former, left, [rule for rule in left if rule in added]) if added else left
 
 
 def rewrite(version: int, former: list, entries: list, is_enabled: bool) -> None:

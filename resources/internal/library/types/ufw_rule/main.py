@@ -128,13 +128,15 @@ def get() -> None:
         for rules in before.values():
             for pair in list_exceptions(rules, found):
                 print("@former=order=" + pair)
-    if changes and is_enabled:
-        from change import foresee, report_plan, take_plan
+    if changes:
+        from change import foresee, report_plan
         from lockout import refuse_lockout
+        from order import take_plan
         policy = POLICIES.get(settings.get("DEFAULT_INPUT_POLICY", "").upper())
         former = {version: take_plan(version, rules) for version, rules in before.items()}
         after = {version: foresee(version, rules, entries) for version, rules in former.items()}
-        refuse_lockout((former, policy), (after, policy))
+        if is_enabled:
+            refuse_lockout((former, policy), (after, policy))
         for version in former:
             report_plan(version, former[version], after[version])
 

@@ -1,5 +1,7 @@
 """The order of the rules. The first rule that matches a packet decides, so the order is part of their meaning."""
-from firewall import ACTIONS, EDITION, Rule, covers_name
+import os
+
+from firewall import ACTIONS, EDITION, MARK, Rule, covers_name
 from system import prop
 
 FORMER = set((prop("order") or "").splitlines())  # of an undo: what list_exceptions has found before the run
@@ -142,3 +144,18 @@ def arrange(former: list, rules: list, mine: list, edition: int = EDITION) -> li
     for pair in rivals:
         order.add(*pair)
     return order.sort(rules)
+
+
+def take_plan(version: int, former: list) -> list:
+    """Returns the rules of a version as the earlier resources of a plan leave them."""
+    rules, added = {(rule.entry, rule.packets): rule for rule in former}, set()
+    for line in os.environ.get("SETTLE_AHEAD", "").splitlines():
+        its_version, sign, text = line.split(" ", 2)
+        rule = Rule(MARK + text)
+        if its_version == str(version) and sign == "+":
+            rules[rule.entry, rule.packets] = rule
+            added.add(rule)
+        elif its_version == str(version):
+            rules.pop((rule.entry, rule.packets), None)
+    left = list(rules.values())
+    return arrange(former, left, [rule for rule in left if rule in added]) if added else left
