@@ -163,7 +163,7 @@ func (d *Dialer) greet(ctx context.Context, login hosts.Login, args []string) (*
 	for {
 		word, err := c.next()
 		if err != nil {
-			return nil, c.explain(err, "start a shell", Unreachable)
+			return nil, c.explainNoShell(err)
 		}
 		if string(word) == "connected" {
 			c.noise.take()  // discard the output of login scripts
@@ -171,6 +171,16 @@ func (d *Dialer) greet(ctx context.Context, login hosts.Login, args []string) (*
 			return c, nil
 		}
 	}
+}
+
+// explainNoShell is like explain, for a login that ended before sh had started.
+func (c *conn) explainNoShell(err error) *Error {
+	const noSession = 254 // sshd's exit code if PAM or /etc/nologin refuses the session
+	failure := c.explain(err, "start a shell", Unreachable)
+	if c.cmd.ProcessState.ExitCode() == noSession { // the last line of output may be from the message of the day
+		failure.Message = "start a shell: PAM or /etc/nologin refuses the session; see sshd's log on the host"
+	}
+	return failure
 }
 
 // script returns the startup script, which sh reads from stdin. That way the user's login shell, which may be csh or fish,

@@ -56,6 +56,10 @@ func TestTheLoginAfterARun(t *testing.T) {
 			name: "give --ask-sudo if sudo needs a password", host: "denied", next: "nosudo", logins: "nosudo denied",
 			want: wire.LoginAnswer{Error: "start a shell: sudo: a password is required; the next login needs sudo: grant it, or give --ask-sudo for its password, and apply --again"},
 		},
+		{
+			name: "the message of the day is not the reason for a refused session", host: "nosession", logins: "nosession",
+			want: wire.LoginAnswer{Error: "start a shell: PAM or /etc/nologin refuses the session; see sshd's log on the host" + advice},
+		},
 		{name: "a trial finds that the next login works", host: "web1", next: "ana@", q: trial, want: moved, logins: "ana@web1"},
 		{name: "a trial asks only the next login", host: "web1", next: "denied@", q: trial, want: wire.LoginAnswer{Error: denied}, logins: "denied@web1"},
 		{name: "after an undo either login will do", host: "denied@web1", next: "ana@", q: undone, logins: "denied@web1 ana@web1"},

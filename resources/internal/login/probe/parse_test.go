@@ -48,3 +48,19 @@ func TestEachTableIsCopiedOnce(t *testing.T) {
 		t.Errorf("nft copies %q, want %q", got, want)
 	}
 }
+
+func TestWhyALoginGetsNoShell(t *testing.T) {
+	if enforcesSELinux() {
+		t.Skip("with SELinux, the session is not tested")
+	}
+	const pam = "PAM: pam_open_session(): Module is unknown"
+	for _, c := range []struct{ name, output, log, want string }{
+		{"PAM opens no session", "Linux web1 6.1.0 SMP\n", "debug1: PAM: establishing credentials\r\n" + pam + "\r\n", pam},
+		{"sudo fails", "sudo: a password is required\n", "debug1: PAM: establishing credentials\r\n", "sudo: a password is required"},
+	} {
+		err := new(visitor).judgeLogin(&visit{isInside: true, output: c.output, log: c.log})
+		if !isRefusal(err) || !strings.Contains(err.Error(), c.want) {
+			t.Errorf("%s: got %v, want %q", c.name, err, c.want)
+		}
+	}
+}

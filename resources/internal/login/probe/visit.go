@@ -117,8 +117,8 @@ func (v *visitor) judgeLogin(c *visit) error {
 		return nil
 	case c.isInside && enforcesSELinux(): // the policy allows sessions only for the sshd service
 		return nil
-	case c.isInside:
-		return refusal("the login gets no shell as root" + inBrackets(cmp.Or(findComplaint(c.output), findComplaint(c.log))))
+	case c.isInside: // if PAM opens no session, the output is only the message of the day
+		return refusal("the login gets no shell as root" + inBrackets(cmp.Or(noSession().FindString(c.log), findComplaint(c.output), findComplaint(c.log))))
 	case strings.Contains(c.log, "Postponed publickey"):
 		return refusal("the login is refused" + inBrackets(findComplaint(c.log)))
 	}
@@ -240,6 +240,7 @@ func (c *visit) talk(connection net.Conn, name string, pid int) error {
 
 var (
 	refusedUser = model.Pattern(`not allowed because (?:.*listed in )?([^\r\n]*)`)
+	noSession   = model.Pattern(`PAM: pam_open_session\(\): [^\r\n]*`)
 	chatter     = model.Pattern(`^(debug\d|Connection (from|closed|reset)|Received disc|Disconnected|Failed |Postponed |Accepted |` +
 		`WARNING: connection from|User child|Starting session|Close session|Closing conn|Transferred|Read error|Environment:|  |sudo: unable to resolve)`)
 )
