@@ -30,6 +30,7 @@ type Login struct {
 	notes    []string
 	isAsking bool // Confirm is still waiting for a reply
 	isLost   bool // the run broke the ssh login
+	isGone   bool // the last wait for the controller timed out
 	hasMoved bool
 	nextUser string
 
@@ -169,8 +170,11 @@ func (l *Login) awaitAnswer(ctx context.Context, q lockout.LoginQuery) error {
 	for {
 		answer, _ := l.link.ask(ctx, wire.Message{Login: &wire.LoginQuestion{Watched: l.watched, MayClose: q.MayClose, IsUndone: q.IsUndone}})
 		if answer.Login != nil {
-			l.isAsking = false
+			l.isAsking, l.isGone = false, false
 			return l.take(answer.Login)
+		}
+		if l.isGone && q.IsFinal { // another wait would only keep the state locked
+			return lockout.ErrNotAsked
 		}
 		if l.isArmed && !q.IsUndone {
 			_ = l.place().store(deadline{l.watched, time.Now().Add(wait)}) // on failure, the timer sets a later deadline
@@ -182,7 +186,7 @@ func (l *Login) awaitAnswer(ctx context.Context, q lockout.LoginQuery) error {
 			return context.Cause(ctx)
 		case <-time.After(wait):
 		}
-		l.isAsking = false
+		l.isAsking, l.isGone = false, true
 		if !q.MayClose && !q.IsUndone {
 			return l.take(&wire.LoginAnswer{Note: "no new login has confirmed the run, which is not undone: it has changed nothing that can close a login"})
 		}

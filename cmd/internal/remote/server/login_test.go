@@ -18,10 +18,12 @@ import (
 
 func TestConfirmLogin(t *testing.T) {
 	risky := lockout.LoginQuery{MayClose: true}
+	final := lockout.LoginQuery{IsUndone: true, IsFinal: true}
 	for _, tt := range []struct {
 		name, orders                string
 		query                       lockout.LoginQuery
 		wantErr, wantNote, wantUser string
+		hasTimedOut                 bool // an earlier wait
 	}{
 		{name: "the login works", query: risky, orders: `{"verdict":{"note":"slow"}}`, wantNote: "slow"},
 		{name: "the login fails", query: risky, orders: `{"verdict":{"error":"denied"}}`, wantErr: "denied"},
@@ -32,16 +34,22 @@ func TestConfirmLogin(t *testing.T) {
 		{name: "no reply after a risky change", query: risky, wantErr: "no new login came within 2m0s"},
 		{name: "no reply after a harmless change", wantNote: "which is not undone"},
 		{name: "no reply after an undo", query: lockout.LoginQuery{IsUndone: true}, wantErr: "within 30s"},
+		{name: "the first wait after a complete undo", query: final, wantErr: "within 30s"},
+		{name: "no second wait after a complete undo", hasTimedOut: true, query: final, wantErr: lockout.ErrNotAsked.Error()},
+		{name: "a second wait after a partial undo", hasTimedOut: true, query: lockout.LoginQuery{IsUndone: true}, wantErr: "within 30s"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				g, sent := accept(t, t.TempDir(), wire.Request{Beat: wire.DefaultBeat}, tt.orders)
 				defer sent()
 				l := g.Login()
+				if tt.hasTimedOut {
+					expectText(t, l.Confirm(t.Context(), risky), "within 2m0s")
+				}
 				expectText(t, l.Confirm(t.Context(), tt.query), tt.wantErr)
 				expectText(t, strings.Join(l.notes, "\n"), tt.wantNote)
 				expect(t, "the next user", l.NextUser(), tt.wantUser)
-				expect(t, "the run broke the login", l.isLost, tt.query.MayClose && tt.wantErr != "")
+				expect(t, "the run broke the login", l.isLost, tt.hasTimedOut || tt.query.MayClose && tt.wantErr != "")
 			})
 		})
 	}

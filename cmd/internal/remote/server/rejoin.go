@@ -35,7 +35,7 @@ func rejoin(link *Link, w wire.Watched) error {
 		report = &model.Report{Run: w.Run, ExitCode: exit.Later, Error: "the connection broke, and the report of the run cannot be read: " + err.Error()}
 	}
 	for i := range report.Checks {
-		if c := &report.Checks[i]; c.ID == model.CheckLogin && c.AfterUndo == model.CheckFailed {
+		if c := &report.Checks[i]; c.ID == model.CheckLogin && c.AfterUndo != "" {
 			c.AfterUndo = model.CheckPassed // login works now, although the run had stopped waiting
 		}
 	}

@@ -2,6 +2,7 @@ package lockout
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"sync"
 
@@ -19,7 +20,7 @@ type Login interface {
 	// each change that can break a login. An error only produces a note.
 	Guard(ctx context.Context) error
 	// Confirm tries a new login after a run that made changes, and again after a rollback. It retries on its own. An error
-	// means that the login is lost, unless ctx is done.
+	// means that the login is lost, unless ctx is done or the error is ErrNotAsked.
 	Confirm(ctx context.Context, q LoginQuery) error
 	// TryNext tries the login given by --next-login during the run. It returns the account name, or "" on failure.
 	TryNext(ctx context.Context) string
@@ -34,12 +35,17 @@ type LoginQuery struct {
 	Run, StateDir, Identity string
 	MayClose                bool // the run made a change that can break a login
 	IsUndone                bool
+	IsFinal                 bool // the rollback for a lost login is complete, so the result is only reported
 }
+
+// ErrNotAsked is returned by Login.Confirm for a query with IsFinal, if the controller is gone.
+var ErrNotAsked = errors.New("the controller has not reconnected")
 
 // loginState caches the results of a run's ssh login checks.
 type loginState struct {
 	Login      // nil unless this is an apply over ssh
 	firstCheck sync.Once
+	isFinal    bool // see LoginQuery.IsFinal
 
 	mu             sync.Mutex // Guard is called from worker goroutines
 	isConfirmed    bool       // no change since the last Login.Confirm
@@ -132,8 +138,13 @@ func (p *Policy) confirmLoginAfterUndo(ctx context.Context) verdict.Answer {
 	q := p.newLoginQuery()
 	q.IsUndone = true
 	q.MayClose = true
+	q.IsFinal = p.login.isFinal
 	lost := p.login.Confirm(ctx, q)
-	return p.newLoginResult(ctx, lost)
+	answer := p.newLoginResult(ctx, lost)
+	if errors.Is(lost, ErrNotAsked) {
+		answer.IsAsked, answer.Err = false, nil
+	}
+	return answer
 }
 
 // newLoginResult converts the outcome of a login attempt to a health check result, and marks that check as having passed

@@ -17,6 +17,7 @@ type login struct {
 
 	next     string // the account of the next login, or "" if that fails
 	hasMoved bool   // that login has confirmed the run
+	isGone   bool   // the controller was killed
 	calls    []string
 }
 
@@ -25,12 +26,18 @@ func (l *login) note(call string, result error) error {
 	return result
 }
 
-func (l *login) Prove(context.Context, lockout.LoginQuery) error   { return l.note("prove", l.unproven) }
-func (l *login) Guard(context.Context) error                       { return l.note("guard", l.unguarded) }
-func (l *login) Confirm(context.Context, lockout.LoginQuery) error { return l.note("confirm", l.lost) }
-func (l *login) TryNext(context.Context) string                    { return l.next }
-func (l *login) User() string                                      { return "ana" }
-func (l *login) HasMoved() bool                                    { return l.hasMoved }
+func (l *login) Prove(context.Context, lockout.LoginQuery) error { return l.note("prove", l.unproven) }
+func (l *login) Guard(context.Context) error                     { return l.note("guard", l.unguarded) }
+
+func (l *login) Confirm(_ context.Context, q lockout.LoginQuery) error {
+	if l.isGone && q.IsFinal {
+		return lockout.ErrNotAsked
+	}
+	return l.note("confirm", l.lost)
+}
+func (l *login) TryNext(context.Context) string { return l.next }
+func (l *login) User() string                   { return "ana" }
+func (l *login) HasMoved() bool                 { return l.hasMoved }
 
 func (l *login) NextUser() string {
 	if !l.hasMoved {
@@ -139,6 +146,24 @@ func TestWhenTheLoginIsHandedOver(t *testing.T) {
 			s.undo = c.mode
 			s.hasNextLogin = c.hasNext
 			expect(s.t, "hand-over", fmt.Sprint(s.start().HandOver(s.t.Context(), c.isPreview)), c.want)
+		})
+	}
+}
+
+func TestLoginAfterAnUndoWithoutAController(t *testing.T) {
+	for _, c := range []struct {
+		name, worse string
+		want        model.CheckStatus
+	}{
+		{"after the undo for the lost login, it is not asked", model.CheckLogin, model.CheckUnasked},
+		{"after a partial undo it fails, so that the rest is undone", model.CheckAccess, model.CheckFailed},
+	} {
+		onServer(t, c.name, func(s *server) {
+			s.login = &login{isGone: true, lost: context.DeadlineExceeded}
+			p := s.change("ana")
+			s.run.Report().Undo = &model.UndoReport{}
+			p.AfterUndo(s.t.Context(), undo.Order{Worse: []string{c.worse}}, nil)
+			expect(s.t, "status", p.VerifyLoginAfterUndo(s.t.Context())[0].Status(), c.want)
 		})
 	}
 }

@@ -105,5 +105,6 @@ func (p *Policy) AfterUndo(ctx context.Context, order undo.Order, stayed []model
 	if p.mayHaveReadWrongFiles(ctx, order, stayed) {
 		_ = sshd.Reload() // the host may use another ssh server
 	}
+	p.login.isFinal = slices.Contains(order.Worse, model.CheckLogin)
 	p.access.isFresh.Store(false)
 }
