@@ -29,6 +29,7 @@ func (r *run) newSupervisor() *supervisor.Supervisor {
 // verifyAndUndo runs the post-apply verification, and rolls the run back if something regressed.
 func (r *run) verifyAndUndo(ctx context.Context) {
 	walked := scope.LastPass{Manifest: r.last.Schedule.Manifest, Decisions: r.last.Decisions, Results: r.results}
+	walked.Planned = r.last.PlannedState()
 	walked.WithFacts = r.readFactsOfChecks(ctx)
 	err := r.supervisor.VerifyAndUndo(ctx, walked)
 	r.err = cmp.Or(r.err, err)

@@ -66,6 +66,11 @@ var keyRuns = []struct {
 		[]string{"^undone: authorized_key#one", "check:settle/access passes again", "in: a$"},
 	},
 	{
+		"with access, the plan and the apply note the replacement of all keys",
+		`TOP=$access; write "$(key one c)"; settle plan -q; echo planned; FLAGS='-q --again' run "$(key one c)"; run "$(key one a)" >/dev/null`,
+		[]string{"(?s)replaces every ssh key.*planned.*replaces every ssh key.*exit 0", "in: a$"},
+	},
+	{
 		"a secret key is pruned by its fingerprint",
 		`B=$(cat b.pub) TOP='secrets: [B]' run "$(key one a)" 'authorized_key: [two: {user: kim, key: "${env.B}"}]'; enter b && echo added; run "$(key one a)"`,
 		[]string{"^added", "in: a$"},

@@ -18,6 +18,7 @@
 //
 //	access.go      when the access test runs
 //	outsiders.go   the test for access that the manifest forbids
+//	keys.go        the note on a run that replaces all ssh keys
 //	login.go       the real login of a run over ssh
 //	unread.go      configuration that sshd has not loaded yet
 //	sudoers.go     notes on sudoers errors

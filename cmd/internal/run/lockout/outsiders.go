@@ -81,6 +81,9 @@ func (p *Policy) verifyOutsiders(ctx context.Context) {
 	for _, alert := range o.ListAlerts(openings) {
 		p.run.Alert(alert.Message, alert.Suggestion)
 	}
+	if o.HasReplacedAllKeys() {
+		p.noteReplacedKeys()
+	}
 	p.run.Report().Violations = slices.Clone(o.violations)
 	p.run.Report().Violations.Redact(p.run.Redact)
 }

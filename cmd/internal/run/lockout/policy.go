@@ -99,7 +99,7 @@ func (p *Policy) VerifyLoginAfterUndo(ctx context.Context) (answers []verdict.An
 	return answers
 }
 
-// Verify runs the access test after the last change and reports it, with notes on PAM and sudoers. decisions[i] is the
+// Verify runs the access test after the last change and reports it, with notes on PAM, sudoers and keys. decisions[i] is the
 // result of resources[i].
 func (p *Policy) Verify(ctx context.Context, resources []model.Resource, decisions []model.Result, answers []verdict.Answer) {
 	var changed, pending []model.Resource
@@ -111,6 +111,7 @@ func (p *Policy) Verify(ctx context.Context, resources []model.Resource, decisio
 		}
 	}
 	p.verifyAccess(ctx)
+	p.predictReplacedKeys(ctx)
 	p.notePAM(changed, pending)
 	p.noteSudoers(ctx, changed, answers)
 }

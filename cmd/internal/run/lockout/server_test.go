@@ -31,6 +31,8 @@ type server struct {
 	reached  []string // the addresses outside of from that reach sshd
 	tests    int      // of access
 
+	survey model.AccessSurvey
+
 	users    []model.Admin // as the files of sshd have them
 	port     error         // why sshd will not be reached on its port
 	firewall model.LockOut
@@ -89,7 +91,7 @@ func (s *server) Insist(warning model.Problem) { s.insisted = append(s.insisted,
 func (s *server) describeMachine() *lockout.Machine {
 	return &lockout.Machine{
 		Access: tested.DecodeMemory(s.state.ReadAccess()), TestAccess: s.testAccess, FindOpenings: s.findOpenings,
-		Survey:       func(context.Context, []string) model.AccessSurvey { return model.AccessSurvey{} },
+		Survey:       func(context.Context, []string) model.AccessSurvey { return s.survey },
 		AddFirewalls: slices.Clone[[]model.Type],
 	}
 }

@@ -56,3 +56,6 @@ func (w *Walk) advise(ctx context.Context, ahead *model.Foresight) {
 		}
 	}
 }
+
+// PlannedState returns the predicted states of objects at the end of a plan. It is nil in an apply.
+func (w *Walk) PlannedState() *model.Foresight { return w.outcomes.Foresight() }
