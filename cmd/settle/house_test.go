@@ -71,7 +71,7 @@ var libraries = map[string][]string{
 	"golang.org/x/sync/errgroup":           {"cmd/internal", "resources/internal/survey"},
 	"golang.org/x/term":                    {"cmd/internal/report", "cmd/internal/encrypted"},
 	"golang.org/x/sys":                     {"cmd/internal/report", "providers"},
-	"golang.org/x/crypto/ssh":              {"cmd/internal/encrypted", "resources/internal/login/probe"},
+	"golang.org/x/crypto/ssh":              {"cmd/internal/encrypted", "cmd/internal/run/lockout/tested", "resources/internal/login/probe"},
 	"filippo.io/age":                       {"cmd/internal/encrypted"},
 	"github.com/nats-io":                   {"cmd/settle-fleet"},
 	"gopkg.in/yaml.v3":                     {"manifests", "cmd/internal/project", "cmd/internal/remote", "cmd/internal/cli/typetest", "cmd/internal/cli/capture", "cmd/internal/cli/importer", "cmd/settle-fleet"},

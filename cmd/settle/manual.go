@@ -53,6 +53,7 @@ var environmentVariables = []manpage.Entry{
 	{Name: "TF_BUILD", Meaning: "not empty: as CI, and escape the logging commands of Azure Pipelines, unless --ci is none; likewise TEAMCITY_VERSION for TeamCity"},
 	{Name: "JENKINS_URL", Meaning: "not empty: start no command for three seconds after TERM has ended one, as on GitLab; likewise JENKINS_HOME"},
 	{Name: "SETTLE_FLEET_MACHINE", Meaning: "the agent of a fleet sets it to the name of the machine, and SETTLE_FLEET_GROUPS to its groups; settle then ignores the key hosts"},
+	{Name: "SETTLE_FLEET_PREVIEW", Meaning: "the agent of a fleet sets it to the temporary directory of a release that it plans, and SETTLE_FLEET_CURRENT to that directory's path in the rollout"},
 	{Name: "SETTLE_AS", Meaning: "the name of this machine in the file of hosts, as --as gives it"},
 	{Name: "SETTLE_TIMER", Meaning: "marks an apply as that of a timer, for cron and other schedulers"},
 	{Name: "SETTLE_SSH", Meaning: "shell text that replaces the command ssh for --ssh and --hosts"},

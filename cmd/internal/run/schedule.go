@@ -20,7 +20,7 @@ func (r *run) newScheduleInput() schedule.Input {
 	l := r.l
 	opts := prune.Options{
 		Whole: l.Whole, Creations: r.state.Creations, Now: r.began.UnixNano(), Sum: r.lazySum(), Redact: l.Redactor.Redact,
-		EvalSymlinks: files.Real, Exists: files.Exists, Warnings: l.Report.Warnings, Files: l.Files.Read, OverrideDirs: l.Files.Listed,
+		EvalSymlinks: l.ResolvePath, Exists: files.Exists, Warnings: l.Report.Warnings, Files: l.Files.Read, OverrideDirs: l.Files.Listed,
 		Prune: r.Prune || l.Whole.Prune, Confirmed: r.Prune, Path: l.AbsolutePath(), SameName: findSameName(r.state.Manifest, l), Adopt: r.Adopt,
 		Twin: r.visit.Twin, Jobs: r.jobs, Respell: pathcase.New(os.DirFS("/")).Respell,
 	}

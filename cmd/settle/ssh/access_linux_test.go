@@ -89,6 +89,7 @@ var accessRows = []struct {
 	{change: "usermod -e 1 root; echo ana:secret | chpasswd; echo 'anna ALL=(ALL) ALL' >/etc/sudoers.d/admins", want: "no: sudo gives the user no shell$"},
 	{change: "conf 'KbdInteractiveAuthentication yes' 'AuthenticationMethods keyboard-interactive,publickey'", want: "unknown: .*another factor"},
 	{change: "echo account required pam_acess.so >>/etc/pam.d/sshd", want: "no: the login is refused .*PAM", logsIn: true},
+	{change: "echo session required pam_limts.so >>/etc/pam.d/sshd", want: "no: .*pam_open_session", logsIn: true},
 	{change: "echo account required pam_acess.so >>/etc/pam.d/sudo", want: "no: .*sudo", logsIn: true},
 	{change: asksForPassword, want: "root", logsIn: true},
 	{change: asksForPassword + "chmod u-s /usr/bin/sudo", want: "no: .*setuid", logsIn: true},

@@ -22,24 +22,37 @@ type leaving struct {
 	lines  []string
 }
 
+// findAhead returns the planned changes that the type's `get` receives. A built-in firewall shares them with the type of its
+// rules, because the planned rules decide whether enabling it closes ssh.
+func (k *kind) findAhead() *ahead {
+	firewall := strings.TrimSuffix(k.Name, "_rule")
+	if k.Dir != "" || firewall != "ufw" && firewall != "firewalld" {
+		return &k.ahead
+	}
+	shared, _ := k.aheads.LoadOrStore(firewall, &ahead{})
+	return shared.(*ahead)
+}
+
 // leave stores the `@leaves` lines of a planned change, replacing any from an earlier Check of the same resource.
 func (r *resource) leave(c *change, ask model.Ask, have state) {
-	r.ahead.mutex.Lock()
-	defer r.ahead.mutex.Unlock()
-	r.ahead.due = slices.DeleteFunc(r.ahead.due, func(l leaving) bool { return l.object == r.object })
+	a := r.findAhead()
+	a.mutex.Lock()
+	defer a.mutex.Unlock()
+	a.due = slices.DeleteFunc(a.due, func(l leaving) bool { return l.object == r.object })
 	isItsTurn := ask.Preview && !ask.IsAside // pruning also calls Check early, out of order
 	if isItsTurn && c.Action != model.NoAction && c.Keep == "" && len(have[saysLeaves]) > 0 {
-		r.ahead.due = append(r.ahead.due, leaving{r.object, have[saysLeaves]})
+		a.due = append(a.due, leaving{r.object, have[saysLeaves]})
 	}
 }
 
 // tellAhead returns SETTLE_AHEAD, with the `@leaves` lines of the other resources. Only plans need it: in an apply, those
 // changes are already made.
 func (r *resource) tellAhead(ask model.Ask) []string {
-	r.ahead.mutex.Lock()
-	defer r.ahead.mutex.Unlock()
+	a := r.findAhead()
+	a.mutex.Lock()
+	defer a.mutex.Unlock()
 	var lines []string
-	for _, l := range r.ahead.due {
+	for _, l := range a.due {
 		if ask.Preview && l.object != r.object {
 			lines = append(lines, l.lines...)
 		}

@@ -44,6 +44,7 @@ type Runner struct {
 	environ []string // settle's own environment
 	writers sync.Map // path → []writer
 	kinds   sync.Map // for undo: folderName → *kind
+	aheads  sync.Map // firewall name → *ahead; see findAhead
 
 	evaluating sync.Mutex // serializes calls of Defaults, which share one evaluator
 }

@@ -12,7 +12,6 @@
   resources: |
     - firewalld: [firewall: {default_zone: block}]
     - firewalld_rule: [ssh: {service: ssh, zone: block}]
-  may_run: [firewalld#firewall]
   rights: root
   waives: {edit: it reads no file of the project, secret: a zone is no secret, pruned: the last step shows that it stays}
   verify: systemctl is-active firewalld && systemctl is-enabled firewalld && grep -x DefaultZone=block /etc/firewalld/firewalld.conf

@@ -6,7 +6,6 @@
   resources: |
     - ufw: [firewall: {incoming: deny, logging: "off"}]
     - ufw_rule: [ssh: {port: 22, protocol: tcp, action: limit}]
-  may_run: [ufw#firewall]
   rights: root
   waives: {edit: it reads no file of the project, secret: a policy is no secret, pruned: the last step shows that it stays}
   verify: iptables -S | grep -e '-P INPUT DROP' && iptables -C INPUT -j ufw-before-input
