@@ -64,12 +64,33 @@ func listFiles(ctx context.Context, repository git.Repository, top string, patte
 	if err != nil {
 		return nil, err
 	}
-	isUnmatched := func(f *file) bool {
-		return !slices.ContainsFunc(patterns, func(p inputPattern) bool { return p.matches(f) })
+	files := slices.SortedFunc(maps.Values(all), func(a, b *file) int { return strings.Compare(a.name, b.name) })
+	isMatched := map[*file]bool{}
+	for _, p := range patterns {
+		for _, f := range p.listCandidates(files) {
+			isMatched[f] = isMatched[f] || p.matches(f)
+		}
 	}
-	files := slices.DeleteFunc(slices.Collect(maps.Values(all)), isUnmatched)
-	slices.SortFunc(files, func(a, b *file) int { return strings.Compare(a.name, b.name) })
-	return files, hashEdited(ctx, repository, top, slices.DeleteFunc(edited, isUnmatched))
+	isUnmatched := func(f *file) bool { return !isMatched[f] }
+	return slices.DeleteFunc(files, isUnmatched), hashEdited(ctx, repository, top, slices.DeleteFunc(edited, isUnmatched))
+}
+
+// listCandidates returns, in order, the files that p may match: its base, a submodule above the base, and the files that begin
+// with p's text before the first wildcard. Comparing each pattern with the whole checkout would take quadratic time.
+func (p inputPattern) listCandidates(sorted []*file) (files []*file) {
+	find := func(name string) (int, bool) {
+		return slices.BinarySearchFunc(sorted, name, func(f *file, name string) int { return strings.Compare(f.name, name) })
+	}
+	for name := p.base; name != "."; name = filepath.Dir(name) {
+		if at, exists := find(name); exists {
+			files = slices.Insert(files, 0, sorted[at])
+		}
+	}
+	prefix := strings.TrimPrefix(p.base+"/", "./") + p.rest[:max(0, strings.IndexAny(p.rest, `*?[{\`))]
+	for at, _ := find(prefix); at < len(sorted) && strings.HasPrefix(sorted[at].name, prefix); at++ {
+		files = append(files, sorted[at])
+	}
+	return files
 }
 
 // gitQuoting escapes a file name for use between double quotes in git's input.
