@@ -195,6 +195,11 @@ func (p *Snapshot) Report(run string) (model.RunRecord, *model.Report, error) {
 	return runs[at], report, err
 }
 
+// ReadReport is like Report for a run that Runs has returned. It does not replay the journal, so use it in a loop.
+func (p *Snapshot) ReadReport(run *model.RunRecord) (*model.Report, error) {
+	return p.store.report(run.Run)
+}
+
 // ReadLastReport returns the newest readable report of a run that was not rolled back, or nil.
 func (s Store) ReadLastReport() *model.Report {
 	files, _ := os.ReadDir(s.Locate(runsDir)) // sorted by name, and a run's id begins with its time

@@ -134,7 +134,7 @@ func (p *runHistory) readReport(run *model.RunRecord) *model.Report {
 	if run == nil || run.Converged() {
 		return nil
 	}
-	_, report, _ := p.snap.Report(run.Run) // a report only adds detail, so ignore errors
+	report, _ := p.snap.ReadReport(run) // a report only adds detail, so ignore errors
 	return report
 }
 

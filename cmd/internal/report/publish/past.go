@@ -15,7 +15,7 @@ func PastRuns(snap *journal.Snapshot, runs []model.RunRecord) ([]runinfo.PastRun
 		if r.ExitCode == nil || r.Converged() {
 			continue // unfinished and no-change runs store no report
 		}
-		_, report, err := snap.Report(r.Run)
+		report, err := snap.ReadReport(&r)
 		if err != nil {
 			return nil, err
 		}
