@@ -101,19 +101,26 @@ func (g *pairing) warnOfUnconnected() {
 	for _, p := range g.pairs {
 		groups[p.pos] = append(groups[p.pos], p)
 	}
+	var unpaired []int
+	for n := range g.Resources {
+		if g.Resources[n].Pair == nil {
+			unpaired = append(unpaired, n)
+		}
+	}
 	for _, p := range g.pairs {
-		if group := groups[p.pos]; group[0] == p {
-			g.checkBetween(group)
+		if group := groups[p.pos]; group[0] == p && g.sink.Count() == 0 {
+			g.checkBetween(group, unpaired)
 		}
 	}
 }
 
-func (g *pairing) checkBetween(group []*pair) {
+// checkBetween checks one group. unpaired has the sorted indexes of the resources that neither open nor close a pair.
+func (g *pairing) checkBetween(group []*pair, unpaired []int) {
 	p, last := group[0], group[len(group)-1].closer
 	var between, openers, closers []int
 	from, to := len(g.order), 0
-	for n := p.opener + 1; n < last; n++ {
-		if g.isWrittenInside(n, p) {
+	for at, _ := slices.BinarySearch(unpaired, p.opener); at < len(unpaired) && unpaired[at] < last; at++ {
+		if n := unpaired[at]; g.isWrittenInside(n, p) {
 			between = append(between, n)
 			from, to = min(from, g.position[n]), max(to, g.position[n])
 		}
@@ -121,21 +128,21 @@ func (g *pairing) checkBetween(group []*pair) {
 	for _, p := range group {
 		openers, closers = append(openers, p.opener), append(closers, p.closer)
 	}
-	if between == nil || !g.sink.Spend(p.pos, budget.Steps, last-p.opener) {
+	if between == nil || !g.sink.Spend(p.pos, budget.PairSteps, last-p.opener) {
 		return
 	}
-	dependents := markReached(openers, func(n int) []int { return g.downstream[n] }, func(n int) bool { return g.position[n] <= to })
-	upstream := func(n int) []int { return listUpstream(g.Resources[n : n+1])[0] }
+	g.seen.setReached(openers, g.downstream, func(n int) bool { return g.position[n] <= to })
 	isNear := func(n int) bool { return g.position[n] >= from }
-	beforeOpener, beforeCloser := markReached(openers, upstream, isNear), markReached(closers, upstream, isNear)
+	g.beforeOpener.setReached(openers, g.upstream, isNear)
+	g.beforeCloser.setReached(closers, g.upstream, isNear)
 	for _, n := range between {
-		if dependents[n] || beforeOpener[n] {
+		if g.seen.has(n) || g.beforeOpener.has(n) {
 			continue
 		}
 		opener := g.IDs[p.opener]
 		message := "it is written between " + opener + " and " + g.IDs[p.closer] + ", but may run without " + opener
 		problem := entry.Subject{ID: g.IDs[n]}.Problem(g.Resources[n].Pos, message, "add require: "+opener+", or move it above that command")
-		if beforeCloser[n] { // it may prepare the cleanup
+		if g.beforeCloser.has(n) { // it may prepare the cleanup
 			g.sink.Note(problem)
 		} else {
 			g.sink.Warn(problem)
@@ -147,23 +154,9 @@ func (g *pairing) checkBetween(group []*pair) {
 // are in different files, any command counts.
 func (g *pairing) isWrittenInside(n int, p *pair) bool {
 	r, opener, closer := &g.Resources[n], &g.Resources[p.opener], &g.Resources[p.closer]
-	if r.Type != opener.Type || r.Pair != nil || r.Off != "" {
+	if r.Type != opener.Type || r.Off != "" {
 		return false
 	}
 	precedes := func(a, b model.Pos) bool { return a.File == b.File && cmp.Or(a.Line-b.Line, a.Column-b.Column) < 0 }
 	return opener.File != closer.File || precedes(opener.Pos, r.Pos) && precedes(r.Pos, closer.Pos)
-}
-
-// markReached returns the resources that can be reached from start over next, passing only those for which admits holds.
-func markReached(start []int, next func(n int) []int, admits func(n int) bool) map[int]bool {
-	reached := map[int]bool{}
-	for open := slices.Clone(start); len(open) > 0; open = open[1:] {
-		for _, n := range next(open[0]) {
-			if !reached[n] && admits(n) {
-				reached[n] = true
-				open = append(open, n)
-			}
-		}
-	}
-	return reached
 }

@@ -23,16 +23,23 @@ type pairing struct {
 	sink  *entry.Sink
 	pairs []*pair
 
-	order, position []int // the run order, and each resource's position in it
-	downstream      [][]int
+	order, position      []int // the run order, and each resource's position in it
+	upstream, downstream [][]int
+
+	// Each search clears and reuses these sets.
+	seen, afterCloser, beforeOpener, beforeCloser marks
 }
+
+// insideCost is the budget.PairSteps for one resource inside a pair, which becomes a dependency of the closer.
+const insideCost = 10
 
 // addPairs sets Resource.Pair, adds the dependencies of kind model.ByPair, and returns the new run order.
 func addPairs(in entry.Entries, names *names, order []int, sink *entry.Sink) []int {
 	if len(in.Closers) == 0 || sink.Count() > 0 {
 		return order
 	}
-	g := &pairing{Entries: in, sink: sink}
+	n := len(in.Resources)
+	g := &pairing{Entries: in, sink: sink, seen: newMarks(n), afterCloser: newMarks(n), beforeOpener: newMarks(n), beforeCloser: newMarks(n)}
 	for _, link := range in.Closers {
 		g.addPair(link, names)
 	}
@@ -44,17 +51,19 @@ func addPairs(in entry.Entries, names *names, order []int, sink *entry.Sink) []i
 	g.inheritFromClosers()
 	g.sort(nil)
 	for _, p := range g.pairs {
-		if visited := g.findInside(p); !sink.Spend(p.pos, budget.Steps, visited) || !sink.Spend(p.pos, budget.References, len(p.inside)) {
+		if visited := g.findInside(p); !sink.Spend(p.pos, budget.PairSteps, visited+insideCost*len(p.inside)) {
 			return order
 		}
 		g.enclose(p)
 		g.shareFacts(p)
 	}
-	if g.refuseCrossing(); sink.Count() > 0 {
+	if g.refuseCrossing(); sink.Count() > 0 || !g.admitOpenings() {
 		return order
 	}
-	g.sort(g.listLateOpenings())
-	g.sort(append(g.listReverseClosings(), g.listOpeningsInOrder()...))
+	openings := g.listLateOpenings()
+	g.sort(openings)
+	fulfilled := slices.DeleteFunc(openings, func(w [2]int) bool { return g.position[w[0]] < g.position[w[1]] })
+	g.sort(append(g.listReverseClosings(), fulfilled...))
 	return g.order
 }
 
@@ -62,6 +71,7 @@ func addPairs(in entry.Entries, names *names, order []int, sink *entry.Sink) []i
 // cycle.
 func (g *pairing) sort(wishes [][2]int) {
 	upstream := listUpstream(g.Resources)
+	g.upstream = slices.Clone(upstream) // without the wishes
 	g.downstream = make([][]int, len(upstream))
 	for n, list := range upstream {
 		for _, on := range list {
@@ -100,22 +110,23 @@ func (g *pairing) inheritFromClosers() {
 // findInside sets p.inside, and returns the number of edges that it has visited. It visits the opener's dependents in run
 // order, and stops when only dependents of the closer are left. So a long chain of pairs takes linear time.
 func (g *pairing) findInside(p *pair) (visited int) {
-	isAfter := map[int]bool{p.opener: false} // for each queued or visited resource: it is, or depends on, the closer
+	queued, after := &g.seen, &g.afterCloser // after has the closer and its dependents
+	queued.clear()
+	after.clear()
 	queue := graph.MinHeap{g.position[p.opener]}
 	for candidates := 1; candidates > 0; {
 		n := g.order[queue.Take()]
-		if !isAfter[n] {
+		if !after.has(n) {
 			candidates--
 			p.inside = append(p.inside, n)
 		}
 		visited += len(g.downstream[n])
 		for _, d := range g.downstream[n] {
-			wasAfter, isQueued := isAfter[d]
-			if !isQueued {
+			if queued.add(d) {
 				heap.Push(&queue, g.position[d])
 				candidates++
 			}
-			if isAfter[d] = wasAfter || isAfter[n] || d == p.closer; isAfter[d] && !wasAfter {
+			if (after.has(n) || d == p.closer) && after.add(d) {
 				candidates--
 			}
 		}
@@ -131,6 +142,7 @@ func (g *pairing) enclose(p *pair) {
 	for _, e := range closer.Upstream {
 		has[e.On] = true
 	}
+	closer.Upstream = slices.Grow(closer.Upstream, len(p.inside))
 	for _, n := range p.inside {
 		if g.Resources[n].Type == model.FactType {
 			closer.Pair.Facts = append(closer.Pair.Facts, g.IDs[n])
@@ -167,19 +179,34 @@ func (g *pairing) shareFacts(p *pair) {
 	}
 }
 
+// admitOpenings spends the budget for listLateOpenings and for both sorts of its wishes, and reports whether it suffices.
+// Spending it in advance makes a refusal quick.
+func (g *pairing) admitOpenings() bool {
+	for _, p := range g.pairs {
+		edges := 0
+		for _, n := range p.inside {
+			edges += len(g.Resources[n].Upstream)
+		}
+		if !g.sink.Spend(p.pos, budget.PairSteps, 2*edges) {
+			return false
+		}
+	}
+	return true
+}
+
 // listLateOpenings returns the wishes that each opener follows the other dependencies of its inside. The pair is then open
 // for a shorter time, and the opener knows their results.
 func (g *pairing) listLateOpenings() (wishes [][2]int) {
+	isOpener := make([]bool, len(g.Resources))
 	for _, p := range g.pairs {
-		seen := map[int]bool{}
+		isOpener[p.opener] = true
+	}
+	for _, p := range g.pairs {
+		g.seen.clear()
 		for _, n := range p.inside {
-			seen[n] = true
-			if !g.sink.Spend(p.pos, budget.Steps, len(g.Resources[n].Upstream)) {
-				return nil
-			}
+			g.seen.add(n)
 			for _, e := range g.Resources[n].Upstream {
-				if !seen[e.On] && !g.Resources[e.On].IsOpener() { // two openers would wish to follow each other
-					seen[e.On] = true
+				if g.seen.add(e.On) && !isOpener[e.On] { // two openers would wish to follow each other
 					wishes = append(wishes, [2]int{p.opener, e.On})
 				}
 			}
@@ -188,15 +215,10 @@ func (g *pairing) listLateOpenings() (wishes [][2]int) {
 	return wishes
 }
 
-// listOpeningsInOrder returns the wishes of listLateOpenings that the present order fulfils.
-func (g *pairing) listOpeningsInOrder() [][2]int {
-	return slices.DeleteFunc(g.listLateOpenings(), func(w [2]int) bool { return g.position[w[0]] < g.position[w[1]] })
-}
-
 // listReverseClosings returns the wishes that pairs which share a resource close in the reverse order of their openers.
 func (g *pairing) listReverseClosings() (wishes [][2]int) {
 	byOpener := func(a, b *pair) int { return g.position[a.opener] - g.position[b.opener] }
-	innermost := map[int]*pair{} // by resource
+	innermost := make([]*pair, len(g.Resources)) // by resource
 	for _, p := range slices.SortedFunc(slices.Values(g.pairs), byOpener) {
 		for _, n := range p.inside {
 			if outer := innermost[n]; outer != nil {

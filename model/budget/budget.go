@@ -27,6 +27,7 @@ const (
 	Steps                    // of their evaluation
 	SecretBytes              // of secrets, in all forms that quoting gives them
 	Mistakes                 // problems and warnings, also repeated ones
+	PairSteps                // of ordering the commands with `closes`, and the resources between them
 )
 
 const splitManifest = "split it into several manifests"
@@ -56,6 +57,7 @@ var works = [...]struct {
 	Steps:        {50_000_000, "the evaluation of its conditions and expressions", "compute their values outside, and set variables"},
 	SecretBytes:  {10 << 20, "its secrets", "keep a large secret in a file, and copy it with source and sensitive: true"},
 	Mistakes:     {400_000, "its repeated mistakes and warnings", "correct those that are shown"},
+	PairSteps:    {50_000_000, "its pairs of commands with closes, which are nested or share steps", "let one pair open and close several things"},
 }
 
 // Budget bounds the time and memory for loading one manifest. The size of the file does

@@ -46,22 +46,39 @@ func (w *walk) adaptOpener(p *pair, t Task) Task {
 }
 
 // listSteps describes the resources of p.ahead, from the results that are known when the opener has its turn.
+// It omits the commands of other pairs that cannot affect the opener, because many pairs may share a step.
 func (w *walk) listSteps(p *pair) (steps []step) {
-	isSkipped := map[int]bool{}
+	isSkipped := map[int]bool{} // has a key for each of steps
+	isOnStep := func(e model.Edge) bool {
+		_, isStep := isSkipped[e.On]
+		return isStep
+	}
 	isChanging := func(e model.Edge) bool { return w.results[e.On].Pending || w.nodes[e.On].pending >= 0 }
 	// The opener's own node.pending includes its turns, which only some of the steps depend on.
 	openerFollowsChange := slices.ContainsFunc(w.m.Resources[p.opener].Upstream, isChanging)
+	var s step // outside the loop, because Options.Skips moves it to the heap
 	for _, n := range p.ahead {
-		s := step{Task: w.taskAhead(n)}
-		isSkipped[n] = w.cannotRun(&s.Task, isSkipped)
-		s.isSkipped = isSkipped[n]
+		s.Task = w.taskAhead(n)
+		cannotRun := w.cannotRun(&s.Task, isSkipped)
+		s.isSkipped = cannotRun
 		if w.mustClose(n) && slices.Contains(w.pairs.around[n], p) { // it runs despite failures, and may need this pair
 			s.Ask.Refresh, s.isSkipped = model.Yes, false
 		}
 		s.followsChange = openerFollowsChange || slices.ContainsFunc(s.Resource.Upstream, func(e model.Edge) bool { return e.On != p.opener && isChanging(e) })
-		steps = append(steps, s)
+		affectsDependents := cannotRun || s.followsChange != openerFollowsChange || slices.ContainsFunc(s.Resource.Upstream, isOnStep)
+		if affectsDependents || !s.isIdlePairCommand() {
+			steps, isSkipped[n] = append(steps, s), cannotRun
+		}
 	}
 	return steps
+}
+
+// isIdlePairCommand reports whether s is an opener or a closer for which predict finds no work.
+func (s *step) isIdlePairCommand() bool {
+	if s.Resource.Pair == nil || s.Resource.Removal {
+		return false
+	}
+	return s.Ask.Refresh != model.Yes && !lacksFact(s.Resource)
 }
 
 // listNeededFacts returns the ids of the unread facts inside p that have a user which can still run.
@@ -96,7 +113,7 @@ func (w *walk) cannotRun(t *Task, isSkipped map[int]bool) bool {
 func (w *walk) taskAhead(n int) Task {
 	r := &w.m.Resources[n]
 	ask := model.Ask{
-		ID: r.ID(), Owed: w.plan.Memory.OwedTo(r), Unfinished: w.recallUnfinished(n), LastState: w.recallLastState(n),
+		ID: w.results[n].ID, Owed: w.plan.Memory.OwedTo(r), Unfinished: w.recallUnfinished(n), LastState: w.recallLastState(n),
 		IsAside:    true,
 		SkipGuards: w.opts.SkipGuards || r.Type != "service", // a service would not read its state
 	}

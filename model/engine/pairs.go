@@ -53,9 +53,10 @@ func (w *walk) findPairs() {
 			w.addPair(n, index)
 		}
 	}
+	seenBy := make([]*pair, len(w.nodes))
 	for _, p := range w.pairs.all {
 		if p.opener >= 0 && !w.nodes[p.opener].isOutside {
-			p.ahead = w.listAhead(p)
+			p.ahead = w.listAhead(p, seenBy)
 		}
 	}
 }
@@ -85,15 +86,16 @@ func (w *walk) addPair(closer int, index map[string]int) {
 
 // listAhead returns, in run order, the resources that an opener checks for work: its inside, and the dependencies of the
 // inside that cannot run before the opener, such as the steps of a second pair. The opener waits for all other dependencies.
-func (w *walk) listAhead(p *pair) (ahead []int) {
+// seenBy has the last pair that visited each resource; a map for each pair is too slow if many pairs share a step.
+func (w *walk) listAhead(p *pair, seenBy []*pair) (ahead []int) {
 	position := w.pairs.position
-	seen := map[int]bool{p.opener: true}
+	seenBy[p.opener] = p
 	for open := slices.Clone(p.inside); len(open) > 0; open = open[1:] {
 		n := open[0]
-		if _, isDone := w.plan.Done[w.results[n].ID]; isDone || seen[n] {
+		if _, isDone := w.plan.Done[w.results[n].ID]; isDone || seenBy[n] == p {
 			continue
 		}
-		seen[n] = true
+		seenBy[n] = p
 		if position[n] > position[p.opener] {
 			w.addTurn(n, p.opener, false)
 		} else if !w.nodes[n].isOutside {
@@ -106,8 +108,8 @@ func (w *walk) listAhead(p *pair) (ahead []int) {
 		}
 		for _, e := range w.m.Resources[n].Upstream {
 			open = append(open, e.On)
-			if other := w.pairOf(e.On); other != nil && e.Refresh && position[e.On] > position[p.opener] {
-				open = append(open, other.inside...) // their work opens that pair, which refreshes n
+			if e.Refresh && position[e.On] > position[p.opener] && w.pairOf(e.On) != nil {
+				open = append(open, w.pairOf(e.On).inside...) // their work opens that pair, which refreshes n
 			}
 		}
 	}
