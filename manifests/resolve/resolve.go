@@ -41,7 +41,9 @@ func Resolve(in entry.Entries, opts Options, sink *entry.Sink) Result {
 	addGenerated(in)
 	addNeeds(in, sink)
 	noteAbsentOwners(in, sink)
-	addParents(in, sink)
+	if admitBraces(in, sink) { // addParents matches the patterns
+		addParents(in, sink)
+	}
 	addWishes(in, in.Wishes, sink)
 	addSubscribers(in, sink)
 	addFills(in)

@@ -8,6 +8,7 @@ import (
 	"github.com/bmatcuk/doublestar/v4"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/budget"
 	"github.com/settle-cm/settle/model/fileset"
 )
 
@@ -18,6 +19,9 @@ func (i *inspector) addInput(read model.ReadPath) {
 		return
 	}
 	if read.Pattern != "" {
+		if budget.CheckBraces(read.Input.Rest) != nil { // the loader reports it
+			return
+		}
 		options := []doublestar.GlobOption{doublestar.WithNoHidden(), doublestar.WithNoFollow(), doublestar.WithFilesOnly()}
 		matches, _ := doublestar.Glob(os.DirFS(base), read.Input.Rest, options...) // the host reports a bad pattern
 		for _, name := range matches {
