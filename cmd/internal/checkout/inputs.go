@@ -78,7 +78,7 @@ func SumInputs(ctx context.Context, m *model.Manifest, dir string) map[string]In
 		var sums InputSums
 		var matched []*file
 		if gaps.failure == nil && !p.isOutside() {
-			matched = slices.DeleteFunc(slices.Clone(files), func(f *file) bool { return !p.matches(f) })
+			matched = slices.DeleteFunc(p.listCandidates(files), func(f *file) bool { return !p.matches(f) })
 			sums = sumFiles(matched)
 		}
 		if sums.Gap = gaps.find(ctx, p, matched); sums != (InputSums{}) {
