@@ -170,6 +170,7 @@ func (s *service) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 	if ask.NeedsReversal && (w.isDue() || err != nil) {
 		decision.Reversal = s.reversal(&w, u, in.links, err == nil)
 	}
+	decision.Reason += m.describeRestarts(ctx, &w, u)
 	_, isMissing := errors.AsType[*missingError](err)
 	switch {
 	case isMissing && ask.Preview && !u.Stale:

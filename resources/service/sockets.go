@@ -3,9 +3,13 @@ package service
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
+	"net"
+	"net/netip"
 	"slices"
 	"strings"
+	"syscall"
 
 	"github.com/settle-cm/settle/model/units"
 )
@@ -44,10 +48,45 @@ func (r *run) loadBeforeStop(ctx context.Context, s step, u units.Unit) error {
 	return r.load(ctx, r.linked)
 }
 
+// isPlainSocket reports whether u is a socket that activates one service other than sshd.
+func isPlainSocket(u units.Unit) bool {
+	return units.Suffix(u.ID) == ".socket" && u.Activates != "" && !isSSHD(u.ID)
+}
+
+// describeRestarts returns the end of a reason that names the running units which restart if w starts the socket u, or "".
+func (m Manager) describeRestarts(ctx context.Context, w *work, u units.Unit) string {
+	if !isPlainSocket(u) || !slices.ContainsFunc(w.steps, func(s step) bool { return s.verb == "start" || s.verb == "restart" }) {
+		return ""
+	}
+	daemon, err := m.Show(ctx, showTimeout, u.Activates)
+	if err != nil {
+		return ""
+	}
+	names, _ := m.listStoppedWith(ctx, daemon[0]) // Run reports an error
+	if names == nil {
+		return ""
+	}
+	return "; that restarts " + strings.Join(names, ", ")
+}
+
+// refuseForeignAddress returns an error if a socket names an IP address that this machine lacks.
+func refuseForeignAddress(socket, daemon units.Unit) error {
+	for _, address := range listAddresses(socket) {
+		probe, err := net.ListenUDP("udp", net.UDPAddrFromAddrPort(netip.AddrPortFrom(address.Addr(), 0)))
+		if err == nil {
+			_ = probe.Close() // nothing was written
+		} else if errors.Is(err, syscall.EADDRNOTAVAIL) {
+			return fmt.Errorf("this machine lacks the address %s, so %s was not restarted: correct the address, or with FreeBind stop that service first",
+				address.Addr(), daemon.ID)
+		}
+	}
+	return nil
+}
+
 // retrySocket starts a socket that systemd has refused to start because its service is running. It returns failure if the
 // start failed for another reason. followPorts handles sshd, which needs further precautions.
 func (r *run) retrySocket(ctx context.Context, u units.Unit, failure error) error {
-	if units.Suffix(u.ID) != ".socket" || u.Activates == "" || isSSHD(u.ID) {
+	if !isPlainSocket(u) {
 		return failure
 	}
 	list, err := r.manager.Show(ctx, showTimeout, u.ID, u.Activates)
@@ -65,13 +104,16 @@ func (r *run) retrySocket(ctx context.Context, u units.Unit, failure error) erro
 			return err
 		}
 	}
+	if err := refuseForeignAddress(socket, daemon); err != nil {
+		return err
+	}
 	return r.startBeforeService(ctx, socket, daemon)
 }
 
 // startBeforeService stops a service, starts its socket, and starts all units again that have stopped. It ignores
 // cancellation, because nothing listens until it completes.
 func (r *run) startBeforeService(ctx context.Context, socket, daemon units.Unit) error {
-	stopped, err := r.listStoppedWith(ctx, daemon)
+	stopped, err := r.manager.listStoppedWith(ctx, daemon)
 	if err != nil {
 		return err
 	}
@@ -82,24 +124,31 @@ func (r *run) startBeforeService(ctx context.Context, socket, daemon units.Unit)
 		return nil
 	}
 	r.changed = true
-	r.said = append(r.said, fmt.Sprintf("restarting %s, because a socket cannot start while its service runs", strings.Join(stopped, ", ")))
+	said := "restarting " + strings.Join(stopped, ", ") + ", because a socket cannot start while its service runs"
+	r.said = append(r.said, said)
+	if r.stage.Output != nil {
+		r.stage.Output([]byte(said))
+	}
 	err = cmp.Or(do("stop", daemon.ID), do("start", socket.ID))
 	for _, unit := range stopped {
 		_ = do("reset-failed", unit) // the start reports any remaining start limit
 		err = cmp.Or(err, do("start", unit))
 	}
+	if err != nil {
+		r.notes = append(r.notes, "settle has stopped "+strings.Join(stopped, ", ")+" to start the socket; correct the socket, and apply again")
+	}
 	return err
 }
 
 // listStoppedWith returns the names of u and of the running units that systemd stops together with u.
-func (r *run) listStoppedWith(ctx context.Context, u units.Unit) (names []string, _ error) {
+func (m Manager) listStoppedWith(ctx context.Context, u units.Unit) (names []string, _ error) {
 	for queue := []units.Unit{u}; len(queue) > 0; queue = queue[1:] {
 		next := queue[0]
 		if !next.IsRunning() || slices.Contains(names, next.ID) {
 			continue
 		}
 		names = append(names, next.ID)
-		dependents, err := r.manager.Show(ctx, showTimeout, strings.Fields(next.Dependents)...)
+		dependents, err := m.Show(ctx, showTimeout, strings.Fields(next.Dependents)...)
 		if err != nil {
 			return nil, err
 		}

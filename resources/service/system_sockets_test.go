@@ -85,15 +85,22 @@ systemctl daemon-reload; systemctl start desk.socket; systemctl start customer`)
 	}{
 		{"a new address", "127.0.0.1:" + strconv.Itoa(loopback.Port(h.t.(*testing.T))), "active", 0},
 		{"a taken port leaves the service running", taken.Addr().String(), "inactive", 1},
+		{"an address of another machine leaves the service running", "192.0.2.1:80", "inactive", 1},
 		{"the stopped socket starts", "/run/desk.sock", "active", 0},
 	} {
 		const showPID = "systemctl show -p MainPID clerk"
 		before := h.sh(showPID)
-		out, code := h.manifest("apply", `name: desk
+		text := `name: desk
 resources:
-  - file: [desk: {path: /etc/systemd/system/desk.socket, content: "[Socket]\nService=clerk.service\nListenStream=`+c.address+`\n"}]
+  - file: [desk: {path: /etc/systemd/system/desk.socket, content: "[Socket]\nService=clerk.service\nListenStream=` + c.address + `\n"}]
   - service: [desk.socket: {subscribe: file#desk, steady: 0}]
-`)
+`
+		const restarts = "that restarts clerk.service, customer.service"
+		plan, _ := h.manifest("plan", text)
+		out, code := h.manifest("apply", text)
+		if !strings.Contains(plan, restarts) || code == 0 && !strings.Contains(out, restarts) {
+			h.t.Errorf("%s: the restarts are not named:\n%s\n%s", c.name, plan, out)
+		}
 		if isRestarted := h.sh(showPID) != before; code != c.code || isRestarted != (c.code == 0) {
 			h.t.Errorf("%s: exit %d, the service was restarted: %t\n%s", c.name, code, isRestarted, out)
 		}
