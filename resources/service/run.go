@@ -25,6 +25,7 @@ type run struct {
 	linkless bool      // enable succeeded and made no link
 	traces   []model.Trace
 	notes    []string
+	alerts   []string // the notes that --quiet prints too
 }
 
 func newRun(m Manager, d declaration, s *service, stage model.Stage) *run {

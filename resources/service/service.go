@@ -252,7 +252,7 @@ func (s *service) Run(ctx context.Context, stage model.Stage) (model.Effect, err
 		failure = cmp.Or(failure, r.load(ctx, r.linked))
 	}
 	after, err := r.look(ctx)
-	effect := model.Effect{Began: r.changed || err != nil || after.Differs(before), Output: r.text(), Traces: r.traces, Notes: r.notes}
+	effect := model.Effect{Began: r.changed || err != nil || after.Differs(before), Output: r.text(), Traces: r.traces, Notes: r.notes, Alerts: r.alerts}
 	if failure == nil && err == nil {
 		failure = cmp.Or(r.verify(after), r.verifyParts(ctx, verb, s.formerParts, after))
 	}

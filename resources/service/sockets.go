@@ -135,7 +135,8 @@ func (r *run) startBeforeService(ctx context.Context, socket, daemon units.Unit)
 		err = cmp.Or(err, do("start", unit))
 	}
 	if err != nil {
-		r.notes = append(r.notes, "settle has stopped "+strings.Join(stopped, ", ")+" to start the socket; correct the socket, and apply again")
+		note := "settle has stopped units to start the socket; correct the error, apply again, and run systemctl start " + strings.Join(stopped, " ")
+		r.notes, r.alerts = append(r.notes, note), append(r.alerts, note)
 	}
 	return err
 }

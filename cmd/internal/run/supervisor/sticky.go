@@ -60,7 +60,19 @@ func (s *Supervisor) isKeptByDependent(h *holdState) bool {
 	case h.found.HasFailedDependent(whole, s.run.Walked.Results):
 		return true
 	}
-	return !s.isRetrying(h) && s.run.Journal != nil && h.found.OwesRefresh(whole, s.run.Journal.Memory())
+	return !s.isRetrying(h) && h.found.OwesRefresh(whole, model.Memory{Owed: s.listStillOwed()})
+}
+
+// listStillOwed returns the pending refreshes after this run. A plan expects each resource that it has reached to succeed.
+func (s *Supervisor) listStillOwed() []model.OwedRefresh {
+	if s.run.Journal != nil {
+		return s.run.Journal.Memory().Owed
+	}
+	return slices.DeleteFunc(slices.Clone(s.run.Memory.Owed), func(owed model.OwedRefresh) bool {
+		return slices.ContainsFunc(s.run.Walked.Results, func(o model.Result) bool {
+			return o.ID == owed.ID && (o.Status.IsDue() || o.Status == model.Stable)
+		})
+	})
 }
 
 // finishRetries ends each sticky hold whose retry has succeeded. failures are the holds of this run's failed changes.
