@@ -81,6 +81,7 @@ var libraries = map[string][]string{
 	"github.com/go-crypt/x":                {"manifests"},
 	"mvdan.cc/sh/v3/syntax":                {"providers"},
 	"github.com/klauspost/compress":        {"providers"},
+	"lukechampine.com/blake3":              {"providers"},
 	"github.com/ulikunitz/xz":              {"providers"},
 	"github.com/choria-io/tokens":          {"providers"},
 	"github.com/shirou/gopsutil":           {"providers"},

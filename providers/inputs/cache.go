@@ -26,6 +26,7 @@ type cachedFile struct {
 	state state
 	stamp stamp
 	sum   [sumLen]byte
+	quick quickSum
 
 	attributes attributes
 }
@@ -38,6 +39,9 @@ type view struct {
 	mu    sync.Mutex               // held during a scan, so that parallel queries do not repeat it
 	dirs  map[string][]fs.DirEntry // by absolute path
 	scans map[string]*scan         // by query, without its ID
+
+	unmatched   map[string]map[string]bool // the results of dropUnmatched, by directory and patterns, then by output
+	isDirectory map[string]bool            // the results of mayBeDirectory
 }
 
 // scan is the immutable result of a query.
@@ -47,11 +51,12 @@ type scan struct {
 	hidden    hiddenEntry
 	reread    bool          // the stored list was not enough to compute the sum
 	encode    func() string // returns encodeList of the list
+	quickSums string        // encodeQuickSums of the list
+	links     []link
 
 	// These are as in Found.
 	attributes map[string]string
 	allEmpty   bool
-	findLink   func() (link, pattern string)
 }
 
 // Share lets queries reuse each other's results until stop is called. A child process discards the results. The caller
@@ -83,6 +88,7 @@ func (c *cache) openView() *view {
 	}
 	c.views++
 	v := &view{id: c.views, activity: count, dirs: map[string][]fs.DirEntry{}, scans: map[string]*scan{}}
+	v.unmatched, v.isDirectory = map[string]map[string]bool{}, map[string]bool{}
 	c.shared = nil
 	if isIdle && c.sharers > 0 {
 		c.shared = v
@@ -95,7 +101,7 @@ func (c *cache) scan(ctx context.Context, q Query, last func() list) (*scan, err
 	v := c.openView()
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	q.dropUnrelated()
+	v.dropUnmatched(&q)
 	key := fmt.Sprintf("%q %t", []any{q.Dir, q.Patterns, q.Except, q.Key, q.Exclude, q.Outputs, q.WithHidden}, q.AreOutputs)
 	if s := v.scans[key]; s != nil {
 		return s, nil
@@ -119,8 +125,7 @@ func (c *cache) scan(ctx context.Context, q Query, last func() list) (*scan, err
 	if q.Key != nil {
 		s.sum, s.allEmpty = sumList(q.Key, s.files), q.AreOutputs && allEmpty(q.Key, s.files)
 	}
-	links := w.links
-	s.findLink = func() (link, pattern string) { return findLeftOutLink(&q, links, s.files) }
+	s.links, s.quickSums = w.links, encodeQuickSums(s.list)
 	s.encode = sync.OnceValue(func() string { return encodeList(s.list) })
 	v.scans[key] = s
 	return s, nil
@@ -138,7 +143,7 @@ func (c *cache) fill(q *Query, files []file, v *view) {
 		f := &files[i]
 		if known, ok := cached[absolute(q.Dir, f.path)]; ok {
 			*f = file{path: f.path, named: f.named, isCurrent: known.view == v.id, state: known.state, stamp: known.stamp, sum: known.sum}
-			f.attributes = known.attributes
+			f.quick, f.attributes = known.quick, known.attributes
 		}
 	}
 }
@@ -157,7 +162,7 @@ func (c *cache) store(q *Query, files []file, v *view) {
 	}
 	for i := range files {
 		if f := &files[i]; !f.isCurrent {
-			cached[absolute(q.Dir, f.path)] = cachedFile{v.id, f.state, f.stamp, f.sum, f.attributes}
+			cached[absolute(q.Dir, f.path)] = cachedFile{v.id, f.state, f.stamp, f.sum, f.quick, f.attributes}
 		}
 	}
 }

@@ -59,9 +59,11 @@ type Found struct {
 // Find returns the input files of a command as they are now. A path that is missing,
 // or is neither a file nor a directory, is an error.
 func (m *Memory) Find(ctx context.Context, q Query) (Found, error) {
-	stored := m.recallList(&q)
+	q.dropUnrelated()
+	stored, quickSums := m.recallList(&q), m.recall(q.quickKey())
 	last := sync.OnceValue(func() list {
 		l, _ := decodeList(stored) // a damaged list counts as empty
+		l.decodeQuickSums(quickSums)
 		return l
 	})
 	s, err := m.cache.scan(ctx, q, last)
@@ -71,16 +73,20 @@ func (m *Memory) Find(ctx context.Context, q Query) (Found, error) {
 	found := Found{
 		Unmatched: s.unmatched, Remember: func() {}, Hidden: s.hidden.path, HiddenPattern: s.hidden.pattern,
 		ListPaths: s.listPaths, ListDiffering: func() map[string]string { return listDiffering(last().files, s.files) },
-		ListGone: func() []string { return listOnlyIn(last().files, s.files) },
-		ListNew:  func() []string { return listOnlyIn(s.files, last().files) },
-		FindLink: s.findLink, Attributes: s.attributes, AllEmpty: s.allEmpty,
+		ListGone:   func() []string { return listOnlyIn(last().files, s.files) },
+		ListNew:    func() []string { return listOnlyIn(s.files, last().files) },
+		FindLink:   func() (link, pattern string) { return findLeftOutLink(&q, s.links, s.files) },
+		Attributes: s.attributes, AllEmpty: s.allEmpty,
 		Record: m.recall(q.recordKey()), SaveRecord: func(text string) { m.remember(q.recordKey(), text) },
 	}
 	if q.Key == nil {
 		return found, nil
 	}
-	found.Sum, found.Compared, found.Reread = s.sum, s.sum, s.reread
-	found.Remember = func() { m.rememberList(&q, s.encode()) }
+	found.Sum, found.Compared, found.Reread = s.sum, s.sum, s.reread || s.quickSums != quickSums
+	found.Remember = func() {
+		m.rememberList(&q, s.encode())
+		m.remember(q.quickKey(), s.quickSums)
+	}
 	if s.encode() != stored {
 		gone := "is gone"
 		if q.AreOutputs {

@@ -40,7 +40,7 @@ func findLeftOutLink(q *Query, links []link, files []file) (name, pattern string
 	w := walker{Query: *q, dirs: map[string][]fs.DirEntry{}}
 	for _, l := range links {
 		_, kind, _, _ := inspect(absolute(q.Dir, l.path)) // a symlink that cannot be followed is no directory
-		if kind != isDirectory || hasBelow(files, l.path) || q.coversTarget(l.path, files) {
+		if kind != isDirectory || hasBelow(files, l.path) || w.coversTarget(l.path, files) {
 			continue
 		}
 		if behind, _ := w.walk(nil, l.path, l.glob, false); len(behind) > 0 { // an error leaves it without a note
@@ -51,12 +51,12 @@ func findLeftOutLink(q *Query, links []link, files []file) (name, pattern string
 }
 
 // coversTarget reports whether the directory behind a symlink is excluded, or has input files under its own name.
-func (q *Query) coversTarget(name string, files []file) bool {
-	target, _ := filepath.EvalSymlinks(absolute(q.Dir, name)) // inspect has followed it
-	dir, _ := filepath.EvalSymlinks(q.Dir)
+func (w *walker) coversTarget(name string, files []file) bool {
+	target, _ := filepath.EvalSymlinks(absolute(w.Dir, name)) // inspect has followed it
+	dir, _ := filepath.EvalSymlinks(w.Dir)
 	relative, _ := filepath.Rel(dir, target)
 	if path.Base(relative) == "." || path.Base(relative) == ".." { // the command's directory, or one above it
 		return true
 	}
-	return q.skips(relative, true) || slices.ContainsFunc([]string{relative, target}, func(dir string) bool { return hasBelow(files, dir) })
+	return w.skips(relative, true) || slices.ContainsFunc([]string{relative, target}, func(dir string) bool { return hasBelow(files, dir) })
 }

@@ -2,12 +2,8 @@ package inputs
 
 import (
 	"context"
-	"crypto/hmac"
-	"crypto/sha256"
 	"errors"
 	"fmt"
-	"hash"
-	"io"
 	"io/fs"
 	"runtime"
 	"strings"
@@ -29,6 +25,7 @@ type file struct {
 	state state
 	stamp stamp
 	sum   [sumLen]byte // keyed, of its content
+	quick quickSum
 
 	attributes attributes
 
@@ -112,9 +109,8 @@ type reader struct {
 	dir    string
 	noun   string // for errors
 	now    time.Time
-	key    []byte    // nil: no content is read
-	mac    hash.Hash // made with buffer for the first content: most runs read none
-	buffer []byte
+	key    []byte  // nil: no content is read
+	hasher *hasher // made for the first content: most runs read none
 	read   bool
 }
 
@@ -186,37 +182,23 @@ func (r *reader) readFile(ctx context.Context, f, known *file) error {
 		return nil
 	}
 	if known != nil && known.stamp != (stamp{}) && known.stamp == now {
-		f.stamp, f.sum = now, known.sum
+		f.stamp, f.sum, f.quick = now, known.sum, known.quick
 		return nil
 	}
 	r.read = true
 	f.stamp = now.settled(r.now)
-	return model.WithoutPath(r.sumContent(ctx, f, path))
+	return model.WithoutPath(r.sumContent(ctx, path, now.size, f, known))
 }
 
 // sumContent sets the sum of a file's content.
-func (r *reader) sumContent(ctx context.Context, f *file, path string) error {
+func (r *reader) sumContent(ctx context.Context, path string, size int64, f, known *file) error {
 	content, err := openFile(path)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = content.Close() }() // nothing was written
-	if r.buffer == nil {
-		r.buffer, r.mac = make([]byte, 256<<10), hmac.New(sha256.New, r.key)
+	if r.hasher == nil {
+		r.hasher = newHasher(r.key)
 	}
-	r.mac.Reset()
-	for {
-		n, err := content.Read(r.buffer)
-		r.mac.Write(r.buffer[:n])
-		if errors.Is(err, io.EOF) {
-			copy(f.sum[:], r.mac.Sum(nil))
-			return nil
-		}
-		if err != nil {
-			return err
-		}
-		if ctx.Err() != nil {
-			return context.Cause(ctx)
-		}
-	}
+	return r.hasher.sum(ctx, content, size, f, known)
 }

@@ -16,9 +16,11 @@ type walker struct {
 	Query
 	dirs   map[string][]fs.DirEntry // the directories that have been read, by absolute path
 	hidden []hiddenEntry            // the entries that a pattern DIR/** has left out
-	only   []fileset.Pattern        // if not nil, the walk is limited to these directory trees
+	only   patternIndex             // if not nil, the walk is limited to these directory trees
 	links  []link                   // the symlinks that ** has not followed
 	state  string                   // the state directory as the walk has reached it, with a final slash; "" until then
+
+	outputs patternIndex // of Outputs.Include; built on first use
 }
 
 // dropUnrelated removes the command's own outputs from q if no pattern can match them. Commands with the same inputs and
@@ -36,16 +38,20 @@ func (q *Query) dropUnrelated() {
 }
 
 // skips reports whether patterns leave out the file or, with isDir, everything in the directory.
-func (q *Query) skips(name string, isDir bool) bool {
-	if len(q.Except)+len(q.Exclude)+len(q.Outputs.Include) == 0 {
+func (w *walker) skips(name string, isDir bool) bool {
+	if len(w.Except)+len(w.Exclude)+len(w.Outputs.Include) == 0 {
 		return false
 	}
-	name = absolute(q.Dir, name)
-	if !isDir && slices.Contains(q.Except, name) {
+	name = absolute(w.Dir, name)
+	if !isDir && slices.Contains(w.Except, name) {
 		return true
 	}
+	if w.outputs == nil {
+		w.outputs = newPatternIndex(w.Outputs.Include)
+	}
 	name = path.Clean(name)
-	return q.Exclude.Cover(name, isDir) || q.Outputs.Contains(name, isDir)
+	outputs := fileset.Set{Include: w.outputs.listAbove(name), Exclude: w.Outputs.Exclude}
+	return w.Exclude.Cover(name, isDir) || outputs.Contains(name, isDir)
 }
 
 // walk adds the files below base that glob matches. It does not enter symlinks to directories. Without withHidden, a
@@ -80,7 +86,7 @@ func (w *walker) walkPattern(files []file, pattern string) ([]file, error) {
 	if err != nil || w.WithHidden == nil {
 		return files, err
 	}
-	generated := walker{Query: w.Query, dirs: w.dirs, only: w.WithHidden}
+	generated := walker{Query: w.Query, dirs: w.dirs, outputs: w.outputs, only: newPatternIndex(w.WithHidden)}
 	return generated.walk(files, base, glob, true)
 }
 
@@ -91,9 +97,9 @@ func (w *walker) isOutside(name string, isDir bool) bool {
 	}
 	name = path.Clean(absolute(w.Dir, name))
 	if isDir {
-		return !slices.ContainsFunc(w.only, fileset.Pattern{Base: name, Rest: "**"}.MayOverlap)
+		return !w.only.hasBaseWithin(name) && !slices.ContainsFunc(w.only.listAbove(name), fileset.Pattern{Base: name, Rest: "**"}.MayOverlap)
 	}
-	return !(&fileset.Set{Include: w.only}).Contains(name, false)
+	return !(&fileset.Set{Include: w.only.listAbove(name)}).Contains(name, false)
 }
 
 // walkOutput adds the files that one item of `generates` stands for.
