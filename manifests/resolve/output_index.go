@@ -1,6 +1,7 @@
 package resolve
 
 import (
+	"fmt"
 	"slices"
 	"sort"
 	"strings"
@@ -25,11 +26,18 @@ type outputIndex struct {
 	sorted   []*output // by prefix
 	byPrefix map[string][]*output
 	found    map[fileset.Pattern][]*output // the results of listOverlapping, because many commands may share a pattern
+	matches  map[string]cachedMatches      // the results of listMatches, by pattern and exclusions
 	cost     int                           // of all comparisons so far
 }
 
+// cachedMatches is a result of listMatches, and its share of outputIndex.cost.
+type cachedMatches struct {
+	list []outputMatch
+	cost int
+}
+
 func newOutputIndex(resources []model.Resource) *outputIndex {
-	x := &outputIndex{byPrefix: map[string][]*output{}, found: map[fileset.Pattern][]*output{}}
+	x := &outputIndex{byPrefix: map[string][]*output{}, found: map[fileset.Pattern][]*output{}, matches: map[string]cachedMatches{}}
 	for n := range resources {
 		set := resources[n].Footprint.Generates
 		if set == nil {
@@ -59,6 +67,26 @@ func (x *outputIndex) spend(a, b fileset.Pattern, times int) bool {
 	const usual = 16 // bytes of a glob
 	x.cost += times * (1 + len(a.Rest)/usual) * (1 + len(b.Rest)/usual)
 	return !x.isExhausted()
+}
+
+// listMatches is like listRead, but compares equal inputs only once. Each call adds the cost, because the limit also bounds
+// the number of dependencies.
+func (x *outputIndex) listMatches(in *fileset.Input) []outputMatch {
+	if len(x.listOverlapping(in.Pattern)) == 0 {
+		return nil
+	}
+	key := fmt.Sprintf("%#v", []fileset.Exclusions{{in.Pattern}, in.Exclude, in.ExcludeInDir})
+	before := x.cost
+	cached, isKnown := x.matches[key]
+	if !isKnown {
+		for _, o := range x.listRead(in) {
+			cached.list = append(cached.list, newOutputMatch(o, in.Pattern))
+		}
+		cached.cost = x.cost - before
+		x.matches[key] = cached
+	}
+	x.cost = before + cached.cost
+	return cached.list
 }
 
 // listRead returns the outputs that may contain a file of in.

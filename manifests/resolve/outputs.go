@@ -33,12 +33,9 @@ func addOutputs(in entry.Entries, links *declaredLinks, sink *entry.Sink) {
 	for _, r := range listReaders(in) {
 		for _, base := range links.trace(r.Input.Base) {
 			traced := &fileset.Input{Pattern: fileset.Pattern{Base: base, Rest: r.Input.Rest}, Exclude: r.Input.Exclude, ExcludeInDir: r.Input.ExcludeInDir}
-			for _, o := range index.listRead(traced) {
-				o.markGenerated(r, traced.Pattern)
-				if o.resource != r.Resource && !o.isOff {
-					edges.add(r, o, traced.Pattern)
-				}
-			}
+			matches := index.listMatches(traced)
+			markGenerated(r, matches)
+			edges.add(r, matches)
 		}
 		if index.isExhausted() {
 			refuseReads(in, r.Resource, sink)
@@ -62,21 +59,26 @@ func (e *outputEdges) join(in entry.Entries, sink *entry.Sink) {
 			certain[n] = len(in.Resources[n].Upstream)
 		}
 	}
-	isGuessed := map[[2]int]bool{}
+	guessed := make([][]int, len(certain)) // each resource's other dependencies, sorted
 	for n := range certain {
 		for _, edge := range in.Resources[n].Upstream[certain[n]:] {
-			isGuessed[[2]int{n, edge.On}] = true
+			guessed[n] = append(guessed[n], edge.On)
 		}
+		slices.Sort(guessed[n])
+	}
+	isGuessed := func(dependent, dependency int) bool {
+		_, ok := slices.BinarySearch(guessed[dependent], dependency)
+		return ok
 	}
 	isNoted := map[int]bool{}
 	for _, edge := range e[rankLater][model.ByInputs] {
 		reader, later := edge[0], edge[1]
-		if isNoted[reader] || !isGuessed[edge] && !isGuessed[[2]int{later, reader}] {
+		if isNoted[reader] || !isGuessed(reader, later) && !isGuessed(later, reader) {
 			continue
 		}
 		isNoted[reader] = true
 		message := "it runs before " + in.IDs[later] + ", although each may read the other's outputs"
-		if isGuessed[edge] {
+		if isGuessed(reader, later) {
 			message = "it waits for " + in.IDs[later] + ", which is declared later, because a pattern may match that command's outputs"
 		}
 		subject := entry.Subject{ID: in.IDs[reader], Property: "inputs"}
@@ -116,39 +118,62 @@ func listReaders(in entry.Entries) []entry.ReadPath {
 	return slices.DeleteFunc(readers, func(r entry.ReadPath) bool { return len(r.Input.Base) > entry.MaxPath })
 }
 
-// markGenerated records in the reader's Input that o may match it. A disabled command still makes hidden files match, so
-// that its `when` does not change the digest of the reader's inputs.
-func (o *output) markGenerated(r entry.ReadPath, read fileset.Pattern) {
-	if !o.isOff {
-		r.Input.Generated = append(r.Input.Generated, &o.set)
-	}
+// outputMatch is an output that may contain a file of an input pattern. It is the same for all readers with that pattern.
+type outputMatch struct {
+	*output
+	isNamed    bool            // the dependency has rankNamed
+	coversRead bool            // the pattern is inside the output, so it matches all hidden files
+	withHidden fileset.Pattern // otherwise the tree in which the pattern matches hidden files; may be the zero value
+}
+
+func newOutputMatch(o *output, read fileset.Pattern) outputMatch {
+	tree, isTree := o.Tree()
+	hasSuffix := !isTree && !strings.HasSuffix(o.Rest, "*") // such as gen/*.go
+	m := outputMatch{output: o, isNamed: (o.Rest == "" || hasSuffix) && o.MayOverlap(read)}
 	below := strings.TrimPrefix(o.Base, read.Base)
 	if disk.IsWithin(read.Base, o.Base) {
-		below = ""
+		below, m.isNamed = "", true
 	}
-	switch tree, isTree := o.Tree(); {
-	case !isTree || o.resource == r.Resource || read.Rest == "":
+	switch {
+	case !isTree || read.Rest == "":
 	case fileset.Exclusions{tree}.CoverPattern(read): // also through a declared symlink
-		r.Input.WithHidden = append(r.Input.WithHidden, fileset.Pattern{Base: r.Input.Base})
+		m.coversRead = true
 	case !strings.Contains(below+"/"+o.Rest, "/."): // **/*.py is not meant for a generated .venv
-		r.Input.WithHidden = append(r.Input.WithHidden, tree)
+		m.withHidden = tree
+	}
+	return m
+}
+
+// markGenerated records the matches in the reader's Input. A disabled command still makes hidden files match, so
+// that its `when` does not change the digest of the reader's inputs.
+func markGenerated(r entry.ReadPath, matches []outputMatch) {
+	in := r.Input
+	for i, m := range matches {
+		left := len(matches) - i
+		if !m.isOff {
+			in.Generated = append(slices.Grow(in.Generated, left), &m.set)
+		}
+		switch {
+		case m.resource == r.Resource:
+		case m.coversRead:
+			in.WithHidden = append(in.WithHidden, fileset.Pattern{Base: in.Base})
+		case m.withHidden != fileset.Pattern{}:
+			in.WithHidden = append(slices.Grow(in.WithHidden, left), m.withHidden)
+		}
 	}
 }
 
-// add adds a dependency at each rank that applies, so that the manifest's order also decides a cycle within rankNamed.
-func (e *outputEdges) add(r entry.ReadPath, o *output, read fileset.Pattern) {
-	put := func(rank int) {
-		e[rank] = entry.Put(e[rank], r.By, append(e[rank][r.By], [2]int{r.Resource, o.resource}))
-	}
-	_, isTree := o.Tree()
-	hasSuffix := !isTree && !strings.HasSuffix(o.Rest, "*") // such as gen/*.go
-	if disk.IsWithin(read.Base, o.Base) || (o.Rest == "" || hasSuffix) && o.MayOverlap(read) {
-		put(rankNamed)
-	}
-	if o.resource < r.Resource {
-		put(rankEarlier)
-	} else {
-		put(rankLater)
+// add adds each dependency at each rank that applies, so that the manifest's order also decides a cycle within rankNamed.
+func (e *outputEdges) add(r entry.ReadPath, matches []outputMatch) {
+	for rank := range e {
+		edges := e[rank][r.By]
+		for _, m := range matches {
+			applies := [ranks]bool{rankNamed: m.isNamed, rankEarlier: m.resource < r.Resource, rankLater: m.resource > r.Resource}
+			if applies[rank] && m.resource != r.Resource && !m.isOff {
+				edges = append(edges, [2]int{r.Resource, m.resource})
+			}
+		}
+		e[rank] = entry.Put(e[rank], r.By, edges)
 	}
 }
 

@@ -53,8 +53,9 @@ func (i *inputs) decodeOutputs(b *model.Body) {
 	set := i.outputs.resolve(i.cwd)
 	b.Footprint.Generates = &set
 	i.refuseGeneratedInputs(b, &set)
-	for _, p := range set.Include {
-		if set.Contains(p.Base, true) {
+	for n, p := range set.Include {
+		item := fileset.Set{Include: set.Include[n : n+1], Exclude: set.Exclude} // usually enough, and the list may be long
+		if item.Contains(p.Base, true) || set.Contains(p.Base, true) {
 			b.Makes = append(b.Makes, p.Base)
 		}
 	}
