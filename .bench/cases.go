@@ -94,6 +94,7 @@ func cases(quick bool) []benchCase {
 		{"lines-apply", "new lines of one file, each written and synced", []int{size(50, 500)[0], size(100, 5000)[0]}, manyLines("apply")},
 		{"lines-prune", "lines of one file that have left the manifest", []int{size(50, 500)[0], size(100, 5000)[0]}, manyLines("prune")},
 		{"start", "program that says its version", []int{1}, starting},
+		{"task", "commands, of which one is run by its name", []int{100}, oneTask},
 		{"single", "resource, nothing to do", []int{1}, converged},
 	}
 	if !quick {
@@ -136,7 +137,7 @@ func converged(l *lab, n int) ([]program, error) {
 	list := []program{
 		{name: inC, argv: []string{l.floor, "stat", manifest, prefix, strconv.Itoa(n)}},
 		{name: inGo, argv: []string{l.self, loopWord, "converged", manifest}},
-		l.apply(settled, manifest, fmt.Sprintf("0 changed, %d unchanged", n)),
+		l.reapply(manifest, n),
 	}
 	return l.andPeers(list, "converged", n, nodes)
 }
@@ -340,9 +341,6 @@ func helpers(l *lab, n int) ([]program, error) {
 	ask := []string{strconv.Itoa(n), l.floor, "answer", reply}
 	stable := fmt.Sprintf("0 changed, %d unchanged", n)
 	once := l.prime([]string{l.settle, "apply", "--no-state", file}) // writes what the others find
-	remembers := l.apply(settled, file, stable)
-	empty := remembers.prepare
-	remembers.prepare = func() error { return errors.Join(empty(), once()) }
 	return []program{
 		{name: inC, argv: append([]string{l.floor, "exchange", "-"}, ask...)},
 		{
@@ -351,7 +349,7 @@ func helpers(l *lab, n int) ([]program, error) {
 		},
 		{name: inGo, argv: append([]string{l.self, loopWord, "exchange"}, ask...)},
 		{name: settled + " --no-state", argv: []string{l.settle, "apply", "--no-state", file}, want: stable, prepare: once},
-		remembers,
+		l.reapply(file, n),
 	}, nil
 }
 
@@ -384,8 +382,9 @@ func million(l *lab, n int) ([]program, error) {
 	if err := os.WriteFile(there+"0", nil, 0o600); err != nil {
 		return nil, err
 	}
-	loads := l.apply(settled, file, fmt.Sprintf("0 changed, %d unchanged", n))
+	loads := l.reapply(file, n)
 	loads.argv = append([]string{"/usr/bin/env", "SETTLE_LARGE_MANIFEST=1"}, loads.argv...)
+	loads.prepare = l.prime(loads.argv)
 	if 3*n > limit { // a name, its map and what it is: each resource is three values
 		loads = l.apply(settled+", refused", file, "more than 1,500,000 values", "-o", "json")
 		loads.exit = 65
@@ -394,6 +393,13 @@ func million(l *lab, n int) ([]program, error) {
 		{name: inC, argv: []string{l.floor, "stat", file, there, "1"}},
 		loads,
 	}, nil
+}
+
+// reapply runs settle on a manifest whose n resources are converged. The state of an unmeasured first run is kept, because
+// creating a state takes syncs that a user's converged run does not have.
+func (l *lab) reapply(manifest string, n int) program {
+	argv := []string{l.settle, "apply", "--state-dir", filepath.Join(l.dir, "kept-state"), manifest}
+	return program{name: settled, argv: argv, want: fmt.Sprintf("0 changed, %d unchanged", n), prepare: l.prime(argv)}
 }
 
 // apply runs settle on a manifest, with a state directory of its own that is

@@ -121,6 +121,20 @@ func taskfile(nodes []node) string {
 	return b.String()
 }
 
+// justfile tests for the file of `creates` in the recipe, because just has no such condition.
+func justfile(nodes []node) string {
+	var b strings.Builder
+	b.WriteString("all: " + strings.Join(ends(nodes), " ") + "\n")
+	for _, r := range nodes {
+		command := r.command
+		if r.creates != "" {
+			command = "test -e " + r.creates + " || " + command
+		}
+		fmt.Fprintf(&b, "%s: %s\n  @%s\n", r.name, strings.Join(r.refreshed, " "), command)
+	}
+	return b.String()
+}
+
 func puppetfile(nodes []node) string {
 	var b strings.Builder
 	for _, r := range nodes {

@@ -22,23 +22,29 @@ type peer struct {
 	primed  bool // its first run is not one of a converged machine
 	slow    bool // it takes minutes for many commands, so of those cases it gets only the smallest
 	inputs  bool // it compares the files that a command reads
+	byName  bool // it runs one command if the name follows argv
+	serial  bool // it gets no case whose commands run at once
 }
 
 // known lists the tools that are looked for.
 var known = []peer{
 	{
-		name: "make", program: "make", version: []string{"--version"}, file: "Makefile", text: makefile, inputs: true,
+		name: "make", program: "make", version: []string{"--version"}, file: "Makefile", text: makefile, inputs: true, byName: true,
 		argv: func(file string, jobs int) []string { return []string{"-s", "-j" + strconv.Itoa(jobs), "-f", file} },
 	},
 	{
-		name: "ninja", program: "ninja", version: []string{"--version"}, file: "build.ninja", text: ninjafile, primed: true, inputs: true,
+		name: "ninja", program: "ninja", version: []string{"--version"}, file: "build.ninja", text: ninjafile, primed: true, inputs: true, byName: true,
 		argv: func(file string, jobs int) []string {
 			return []string{"-C", filepath.Dir(file), "-j" + strconv.Itoa(jobs), "-f", file}
 		},
 	},
 	{
-		name: "go-task", program: "task", version: []string{"--version"}, file: "Taskfile.yml", text: taskfile, inputs: true,
+		name: "go-task", program: "task", version: []string{"--version"}, file: "Taskfile.yml", text: taskfile, inputs: true, byName: true,
 		argv: func(file string, jobs int) []string { return []string{"-t", file} },
+	},
+	{
+		name: "just", program: "just", version: []string{"--version"}, file: "justfile", text: justfile, byName: true, serial: true,
+		argv: func(file string, _ int) []string { return []string{"--justfile", file} },
 	},
 	{name: turborepo, program: "turbo", version: []string{"--version"}}, // only for sources.go
 	{
@@ -89,6 +95,9 @@ func (l *lab) andPeers(list []program, name string, n int, nodes []node) ([]prog
 	}
 	for _, p := range l.peers {
 		if p.text == nil || p.slow && (name != "converged" || n != 100) {
+			continue
+		}
+		if p.serial && jobs > 1 {
 			continue
 		}
 		file, err := l.write(p.name, name, n, p.file, p.text(nodes))

@@ -42,6 +42,6 @@ func convergedPrograms(l *lab, n int) ([]program, error) {
 	manifest, err := l.write(tool, name, n, "settle.yaml", text.String())
 	return []program{
 		{name: inGo, argv: []string{"/usr/bin/env", "SETTLE_PROP_file=" + file, l.self, loopWord, "exchange", strconv.Itoa(n), "/bin/sh", script, "get"}},
-		l.apply(settled, manifest, fmt.Sprintf("0 changed, %d unchanged", n)),
+		l.reapply(manifest, n),
 	}, err
 }

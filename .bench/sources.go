@@ -62,6 +62,11 @@ func (s sourceTree) listPrograms() ([]program, error) {
 		return nil, err
 	}
 	list := []program{s.applyManifest(oneCommand, "one", 1), s.applyManifest(settled, "same", 3), s.applyManifest(disjointInputs, "disjoint", 3)}
+	if s.last != "" { // with its own state, because a release may drop what a later version has cached
+		last := s.applyManifest(released, "same", 3)
+		last.argv[0], last.argv[3] = s.last, s.checkout+"-released-state"
+		list = append(list, last)
+	}
 	for _, p := range s.peers {
 		switch p.name {
 		case turborepo:

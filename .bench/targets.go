@@ -46,6 +46,8 @@ var targets = []target{
 	against("sources", settled, oneCommand, 1.2),
 	against("sources", settled, turborepo, 0.5),
 	against("sources-fresh", settled, oneCommand, 1.2),
+	against("sources-fresh", settled, turborepo, 0.9),
+	against("task", settled, "go-task", 1),
 	against("run", settled, inC, 1.3),
 	against("single", settled, "go-task", 1),
 	against("inputs", settled, "go-task", 1),

@@ -26,7 +26,7 @@ func ownedTree(l *lab, n int) ([]program, error) {
 	file, err := l.write("settle", "owned", n, "settle.yaml", fmt.Sprintf("- file: [{%s: {ensure: directory, owner: '%s', recurse_owner: true}}]\n", tree, uid))
 	return []program{
 		{name: byFind, argv: []string{"/usr/bin/find", tree, "-not", "-user", uid}},
-		l.apply(settled, file, "0 changed, 1 unchanged"),
+		l.reapply(file, 1),
 	}, err
 }
 
