@@ -5,12 +5,10 @@ package stall
 
 import (
 	"context"
-	"runtime/debug"
 	"sync"
 	"sync/atomic"
 	"time"
 
-	"github.com/settle-cm/settle/cmd/internal/project/watchdog"
 	"github.com/settle-cm/settle/providers/proc"
 )
 
@@ -24,6 +22,7 @@ type Monitor struct {
 	hurried   chan struct{} // closed by Hurry
 	hurry     sync.Once
 	abandoned atomic.Int64 // number of calls of Await that have given up
+	workers   pool
 }
 
 type contextKey struct{}
@@ -31,6 +30,7 @@ type contextKey struct{}
 // WithMonitor returns a context for Await. grace is how long work may go on after that context, or a child of it, has ended.
 func WithMonitor(ctx context.Context, grace time.Duration) (context.Context, *Monitor) {
 	m := &Monitor{grace: grace, hurried: make(chan struct{})}
+	context.AfterFunc(ctx, m.workers.close)
 	return context.WithValue(ctx, contextKey{}, m), m
 }
 
@@ -58,28 +58,22 @@ func Await(ctx context.Context, work func()) (hasReturned bool) {
 		work()
 		return true
 	}
-	var bug *watchdog.Panic
-	done := make(chan struct{})
-	go func() {
-		defer close(done)
-		defer func() {
-			if p := recover(); p != nil {
-				bug = &watchdog.Panic{Value: p, Stack: debug.Stack()}
-			}
-		}()
-		work()
-	}()
-	if m.waitForGrace(ctx, done) && waitUntilIdle(done, limit) {
+	w := m.workers.take()
+	w.work <- work
+	if m.waitForGrace(ctx, w.done) && waitUntilIdle(w.done, limit) {
+		close(w.work)
 		m.abandoned.Add(1)
 		return false
 	}
+	bug := w.bug
+	m.workers.put(w)
 	if bug != nil {
 		panic(*bug)
 	}
 	return true
 }
 
-// waitForGrace waits for the end of ctx and of the grace period, or for Hurry. It returns false if done is closed first.
+// waitForGrace waits for the end of ctx and of the grace period, or for Hurry. It returns false if done is ready first.
 func (m *Monitor) waitForGrace(ctx context.Context, done <-chan struct{}) bool {
 	select {
 	case <-done:
@@ -96,7 +90,7 @@ func (m *Monitor) waitForGrace(ctx context.Context, done <-chan struct{}) bool {
 	return true
 }
 
-// waitUntilIdle waits for a whole period in which no command runs. It returns false if done is closed first.
+// waitUntilIdle waits for a whole period in which no command runs. It returns false if done is ready first.
 func waitUntilIdle(done <-chan struct{}, period time.Duration) bool {
 	for left := period; left > 0; left = period - time.Since(proc.LastBusy()) {
 		select {
