@@ -19,7 +19,8 @@ const limit = 4 * time.Second
 // Monitor decides when the work of one context is abandoned.
 type Monitor struct {
 	grace     time.Duration
-	hurried   chan struct{} // closed by Hurry
+	hurried   context.Context // cancelled by Hurry
+	endGrace  context.CancelFunc
 	hurry     sync.Once
 	abandoned atomic.Int64 // number of calls of Await that have given up
 	workers   pool
@@ -29,7 +30,8 @@ type contextKey struct{}
 
 // WithMonitor returns a context for Await. grace is how long work may go on after that context, or a child of it, has ended.
 func WithMonitor(ctx context.Context, grace time.Duration) (context.Context, *Monitor) {
-	m := &Monitor{grace: grace, hurried: make(chan struct{})}
+	m := &Monitor{grace: grace}
+	m.hurried, m.endGrace = context.WithCancel(context.WithoutCancel(ctx))
 	context.AfterFunc(ctx, m.workers.close)
 	return context.WithValue(ctx, contextKey{}, m), m
 }
@@ -38,7 +40,7 @@ func WithMonitor(ctx context.Context, grace time.Duration) (context.Context, *Mo
 // from another goroutine. Closing done prevents that.
 func (m *Monitor) Hurry(done <-chan struct{}, exit func()) {
 	m.hurry.Do(func() {
-		close(m.hurried)
+		m.endGrace()
 		go func() {
 			for before := m.abandoned.Load(); waitUntilIdle(done, 3*limit); before = m.abandoned.Load() {
 				if m.abandoned.Load() == before { // otherwise the run needs time to close and to save its state
@@ -51,7 +53,8 @@ func (m *Monitor) Hurry(done <-chan struct{}, exit func()) {
 }
 
 // Await calls work, and reports whether it has returned. After false, work may still run, so the caller must not use its
-// results. If ctx has no Monitor, Await always waits.
+// results. If ctx has no Monitor, Await always waits. As iter.Pull requires, the caller must not be locked to its thread, and
+// work must undo each runtime.LockOSThread.
 func Await(ctx context.Context, work func()) (hasReturned bool) {
 	m, ok := ctx.Value(contextKey{}).(*Monitor)
 	if !ok {
@@ -59,38 +62,30 @@ func Await(ctx context.Context, work func()) (hasReturned bool) {
 		return true
 	}
 	w := m.workers.take()
-	w.work <- work
-	if m.waitForGrace(ctx, w.done) && waitUntilIdle(w.done, limit) {
-		close(w.work)
-		m.abandoned.Add(1)
-		return false
+	if w == nil {
+		w = m.startWorker()
 	}
-	bug := w.bug
+	c := &call{ctx: ctx, work: work, done: make(chan struct{})}
+	w.yield(c)
 	m.workers.put(w)
-	if bug != nil {
-		panic(*bug)
+	if c.bug != nil {
+		panic(*c.bug)
 	}
-	return true
+	return c.hasReturned
 }
 
-// waitForGrace waits for the end of ctx and of the grace period, or for Hurry. It returns false if done is ready first.
-func (m *Monitor) waitForGrace(ctx context.Context, done <-chan struct{}) bool {
+// waitForGrace waits for the end of the grace period, or for Hurry. It returns false if done is closed first.
+func (m *Monitor) waitForGrace(done <-chan struct{}) bool {
 	select {
 	case <-done:
 		return false
-	case <-m.hurried:
-	case <-ctx.Done():
-	}
-	select {
-	case <-done:
-		return false
-	case <-m.hurried:
+	case <-m.hurried.Done():
 	case <-time.After(m.grace):
 	}
 	return true
 }
 
-// waitUntilIdle waits for a whole period in which no command runs. It returns false if done is ready first.
+// waitUntilIdle waits for a whole period in which no command runs. It returns false if done is closed first.
 func waitUntilIdle(done <-chan struct{}, period time.Duration) bool {
 	for left := period; left > 0; left = period - time.Since(proc.LastBusy()) {
 		select {
