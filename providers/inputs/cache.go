@@ -18,6 +18,7 @@ type cache struct {
 	shared  *view                            // nil if there is no valid view
 	views   int                              // the id of the newest view
 	files   map[string]map[string]cachedFile // by Query.Key, then by absolute path
+	pending []func()                         // stores that wait for the next fill
 }
 
 // cachedFile is the latest result of reading a file.
@@ -117,11 +118,11 @@ func (c *cache) scan(ctx context.Context, q Query, last func() list) (*scan, err
 	if s.reread, err = readFiles(ctx, q, files, last().files, now); err != nil {
 		return nil, err
 	}
-	c.store(&q, files, v)
 	s.attributes = sumAttributes(&q, files) // before dropGone, which drops the symlinks that lead to no file
 	if s.files, err = dropGone(files); err != nil {
 		return nil, err
 	}
+	c.storeLater(&q, s.files, v)
 	if q.Key != nil {
 		s.sum, s.allEmpty = sumList(q.Key, s.files), q.AreOutputs && allEmpty(q.Key, s.files)
 	}
@@ -135,6 +136,10 @@ func (c *cache) scan(ctx context.Context, q Query, last func() list) (*scan, err
 func (c *cache) fill(q *Query, files []file, v *view) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	for _, store := range c.pending {
+		store()
+	}
+	c.pending = nil
 	cached := c.files[string(q.Key)]
 	if len(cached) == 0 {
 		return
@@ -148,10 +153,15 @@ func (c *cache) fill(q *Query, files []file, v *view) {
 	}
 }
 
-// store caches the stamps and digests of files.
-func (c *cache) store(q *Query, files []file, v *view) {
+// storeLater calls store at the next fill, because many runs have only one scan. The caller must not change files afterwards.
+func (c *cache) storeLater(q *Query, files []file, v *view) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	c.pending = append(c.pending, func() { c.store(q, files, v) })
+}
+
+// store caches the stamps and digests of files. The caller holds c.mu.
+func (c *cache) store(q *Query, files []file, v *view) {
 	if c.files == nil {
 		c.files = map[string]map[string]cachedFile{}
 	}
