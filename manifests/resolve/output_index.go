@@ -89,10 +89,32 @@ func (x *outputIndex) listMatches(in *fileset.Input) []outputMatch {
 	return cached.list
 }
 
+// findOverLimit returns the first resource at which calling listRead for each reader would exceed the limit. It only counts
+// those comparisons, so that a refusal is quick.
+func (x *outputIndex) findOverLimit(readers []entry.ReadPath, links *declaredLinks) (resource int, isOver bool) {
+	var planned outputIndex // only for its cost
+	for _, r := range readers {
+		for _, base := range links.trace(r.Input.Base) {
+			for _, o := range x.listOverlapping(fileset.Pattern{Base: base, Rest: r.Input.Rest}) {
+				planned.spendRead(o, r.Input)
+			}
+		}
+		if x.cost+planned.cost > entry.MaxMatches {
+			return r.Resource, true
+		}
+	}
+	return 0, false
+}
+
+// spendRead calls spend for comparing an output with an input, including the exclusions of both.
+func (x *outputIndex) spendRead(o *output, in *fileset.Input) bool {
+	return x.spend(o.Pattern, in.Pattern, 2+len(in.Exclude)+len(o.set.Exclude))
+}
+
 // listRead returns the outputs that may contain a file of in.
 func (x *outputIndex) listRead(in *fileset.Input) (outputs []*output) {
 	for _, o := range x.listOverlapping(in.Pattern) {
-		if x.spend(o.Pattern, in.Pattern, 2+len(in.Exclude)+len(o.set.Exclude)) && o.set.MayOverlap(in) {
+		if x.spendRead(o, in) && o.set.MayOverlap(in) {
 			outputs = append(outputs, o)
 		}
 	}

@@ -29,17 +29,18 @@ func addOutputs(in entry.Entries, links *declaredLinks, sink *entry.Sink) {
 	if len(index.sorted) == 0 {
 		return
 	}
+	readers := listReaders(in)
+	if n, isOver := index.findOverLimit(readers, links); isOver {
+		refuseReads(in, n, sink)
+		return
+	}
 	var edges outputEdges
-	for _, r := range listReaders(in) {
+	for _, r := range readers {
 		for _, base := range links.trace(r.Input.Base) {
 			traced := &fileset.Input{Pattern: fileset.Pattern{Base: base, Rest: r.Input.Rest}, Exclude: r.Input.Exclude, ExcludeInDir: r.Input.ExcludeInDir}
 			matches := index.listMatches(traced)
 			markGenerated(r, matches)
 			edges.add(r, matches)
-		}
-		if index.isExhausted() {
-			refuseReads(in, r.Resource, sink)
-			return
 		}
 	}
 	edges.join(in, sink)
