@@ -18,12 +18,12 @@ const limit = 4 * time.Second
 
 // Monitor decides when the work of one context is abandoned.
 type Monitor struct {
-	grace     time.Duration
-	hurried   context.Context // cancelled by Hurry
-	endGrace  context.CancelFunc
-	hurry     sync.Once
-	abandoned atomic.Int64 // number of calls of Await that have given up
-	workers   pool
+	grace        time.Duration
+	hurried      context.Context // cancelled by Hurry
+	endGrace     context.CancelFunc
+	hurry        sync.Once
+	begun, ended atomic.Int64 // calls of Await
+	workers      pool
 }
 
 type contextKey struct{}
@@ -42,8 +42,8 @@ func (m *Monitor) Hurry(done <-chan struct{}, exit func()) {
 	m.hurry.Do(func() {
 		m.endGrace()
 		go func() {
-			for before := m.abandoned.Load(); waitUntilIdle(done, 3*limit); before = m.abandoned.Load() {
-				if m.abandoned.Load() == before { // otherwise the run needs time to close and to save its state
+			for before := m.ended.Load(); waitUntilIdle(done, 3*limit); before = m.ended.Load() {
+				if m.begun.Load() == before { // no call of Await was active during the whole period
 					exit()
 					return
 				}
@@ -65,8 +65,10 @@ func Await(ctx context.Context, work func()) (hasReturned bool) {
 	if w == nil {
 		w = m.startWorker()
 	}
-	c := &call{ctx: ctx, work: work, done: make(chan struct{})}
+	c := &call{ctx: ctx, work: work, done: make(chan struct{}), isAfterHurry: m.hurried.Err() != nil}
+	m.begun.Add(1)
 	w.yield(c)
+	m.ended.Add(1)
 	m.workers.put(w)
 	if c.bug != nil {
 		panic(*c.bug)

@@ -16,6 +16,8 @@ type call struct {
 	work func()
 	done chan struct{} // closed when work has returned
 
+	isAfterHurry bool // such a call, as for a remaining closer, may wait until its own context ends
+
 	hasReturned bool
 	bug         *watchdog.Panic
 }
@@ -77,7 +79,9 @@ func (m *Monitor) runCall(w *worker, c *call) bool {
 	return true
 }
 
-func (m *Monitor) isStopping(c *call) bool { return c.ctx.Err() != nil || m.hurried.Err() != nil }
+func (m *Monitor) isStopping(c *call) bool {
+	return c.ctx.Err() != nil || m.hurried.Err() != nil && !c.isAfterHurry
+}
 
 // abandonIfBlocked takes over w if its current call should stop, and does not return in time.
 func (m *Monitor) abandonIfBlocked(w *worker) {
@@ -86,7 +90,6 @@ func (m *Monitor) abandonIfBlocked(w *worker) {
 		return
 	}
 	if m.waitForGrace(c.done) && waitUntilIdle(c.done, limit) && w.current.CompareAndSwap(c, nil) {
-		m.abandoned.Add(1)
 		m.serve(w)
 	}
 }

@@ -25,11 +25,11 @@ func TestSignalsEndABlockedRun(t *testing.T) {
 		inRun   = `{command: ln -sf leased out, inputs: settle.yaml, generates: out, require: exec#open}`
 	)
 	for _, c := range []struct {
-		name, work, grace, wantStored string
-		signals                       []os.Signal
+		name, work, grace, pause, wantStored string
+		signals                              []os.Signal
 	}{
-		{"a second signal during a check", inCheck, "1h", "interrupted", []os.Signal{unix.SIGINT, unix.SIGTERM}},
-		{"one signal after a command", inRun, "5s", "1 refresh owed", []os.Signal{unix.SIGTERM}},
+		{"a second signal during a check", inCheck, "1h", "6s", "interrupted", []os.Signal{unix.SIGINT, unix.SIGTERM}},
+		{"one signal after a command", inRun, "10s", "1ms", "1 refresh owed", []os.Signal{unix.SIGTERM}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
@@ -38,7 +38,7 @@ resources:
   - exec:
       - open: {command: ln -sf leased late}
       - work: `+c.work+`
-      - close: {command: touch closed, closes: exec#open, require: exec#work}
+      - close: {command: "sh -c 'test -e tried && touch closed || ! touch tried'", tries: 2, try_sleep: `+c.pause+`, closes: exec#open, require: exec#work}
       - reload: {command: "true", subscribe: exec#work, refreshonly: true, require: exec#close}
 `)
 			out := b.interrupt(c.signals, "apply", "--grace", c.grace)

@@ -9,7 +9,7 @@ import (
 	"github.com/settle-cm/settle/model/engine"
 )
 
-const blockedReason = "settle stopped waiting for it: it was blocked outside of any command, as by a hung mount"
+const blockedReason = "settle stopped waiting for it: it was blocked outside of any command, for example by a hung mount"
 
 // actCall passes the arguments and results of an engine.Act between goroutines. It is reused, because it is large and
 // each resource needs one.
