@@ -32,7 +32,7 @@ say system "$(uname -sm)" "$filter"
 has_identity() {
   [ -n "$2" ] || return 0
   found=$("$1" __ssh identity </dev/null) || return
-  [ "$found" = "$2" ] || ! echo "it is settle ${found%/*}"
+  [ "$found" = "$2" ] || ! echo "its version is \"${found%/*}\""
 }
 while read -r order id argument; do
   case $order in

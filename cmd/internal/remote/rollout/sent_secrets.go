@@ -3,6 +3,7 @@ package rollout
 import (
 	"os"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/redact"
@@ -16,6 +17,9 @@ func listSentSecrets(request *wire.Request) []string {
 		sent = append(sent, string(file.Bytes))
 	}
 	return slices.DeleteFunc(redact.ListEnvironSecrets(os.Environ()), func(value string) bool {
-		return !slices.ContainsFunc(sent, func(text string) bool { return strings.Contains(text, value) })
+		quoted := strconv.Quote(value) // as a variable file in JSON or YAML may have it
+		return !slices.ContainsFunc(sent, func(text string) bool {
+			return strings.Contains(text, value) || strings.Contains(text, quoted[1:len(quoted)-1])
+		})
 	})
 }
