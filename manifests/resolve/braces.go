@@ -8,7 +8,7 @@ import (
 )
 
 // admitBraces refuses the patterns of enabled commands that fail budget.CheckBraces, and reports whether there are none.
-// Exclusions have no limit, because settle does not search the disk for them.
+// Exclusions have no limit, because matching a name against them is usually quick.
 func admitBraces(in entry.Entries, sink *entry.Sink) bool {
 	isAdmitted := true
 	check := func(n int, property string, p fileset.Pattern) {

@@ -15,7 +15,7 @@ import (
 // A query lists the outputs of its own command and of other commands, which may be thousands. This file keeps a scan from
 // comparing each file with each output.
 
-// dropUnmatched removes the outputs from q that are no directories, and that no pattern matches. They cannot change the
+// dropUnmatched removes the outputs from q that are not directories, and that no pattern matches. They cannot change the
 // result, and without them the commands that read **/*.go and write one program each have equal queries.
 func (v *view) dropUnmatched(q *Query) {
 	if len(q.Except)+len(q.Outputs.Include)+len(q.WithHidden) == 0 {
@@ -71,7 +71,7 @@ func (q *Query) mayMatchFile(name string) bool {
 			return true
 		case !disk.IsWithin(name, p.Base):
 			return false
-		case strings.ContainsAny(path.Dir(p.Rest), "[{") && strings.ContainsAny(last, "]}"): // the last slash may be between them
+		case strings.ContainsAny(path.Dir(p.Rest), "[{") && strings.ContainsAny(last, "]}"): // the last slash may be inside braces or brackets
 			return true
 		default:
 			return doublestar.MatchUnvalidated(last, path.Base(name))
