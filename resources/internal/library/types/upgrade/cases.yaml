@@ -89,6 +89,8 @@
     sh publish test t-pinned 1.1; sh publish test-security t-pinned 2
     sh publish test t-rival 2 'Conflicts: t-victim'; sh publish test t-phased 2 'Phased-Update-Percentage: 0'
     echo 'APT::Machine-ID "0123456789abcdef0123456789abcdef";' >/etc/apt/apt.conf.d/id
+    # apt's cache misses a change of dpkg's status that keeps its size and happens within the same second.
+    echo 'Dir::Cache::pkgcache "";' >/etc/apt/apt.conf.d/no-cache
     echo 'versions() { dpkg-query -W -f "\${db:Status-Abbrev}\${Package}=\${Version}\n" | sed -n "s/^.i t-//p" | xargs; }' >versions
     apt-get update
   resources: |
