@@ -99,13 +99,14 @@ func (*applyCommand) Help() string {
 	return `Examples:
 
     settle apply                          settle.yaml in this directory
-    settle apply --ssh web1,web2 --sudo   on two other machines
     settle apply --only exec#reload       this one and everything it depends on
+    settle apply --refresh exec#deploy    run it even if it is up to date
+    settle apply --stream --report junit=junit.xml
+    settle apply --ssh web1,web2 --sudo   on two other machines
     settle apply --var env=test           set ${var.env}
     settle apply --plan plan.json         apply a saved plan
     settle apply site.yaml app.yaml       one after the other
     settle apply --parallel 4 site.yaml   up to four resources at once
-    settle apply --refresh exec#deploy    run it again and refresh its subscribers
     settle apply -o json site.yaml        a report for programs
     generate | settle apply -             a manifest from standard input
 

@@ -32,6 +32,8 @@ func readPagesOf(t *testing.T, programs string) map[string]string {
 	if err != nil || len(names) < 6 {
 		t.Fatalf("%d pages, %v", len(names), err)
 	}
+	servers, _ := filepath.Glob(filepath.Join(top, "cmd", "settle", "docs", "servers", "*.md")) // the pattern is valid
+	names = append(names, servers...)
 	pages := map[string]string{}
 	for _, name := range append([]string{"README.md", "CHANGELOG.md"}, forMaintainers...) {
 		names = append(names, filepath.Join(top, name))
@@ -117,7 +119,7 @@ func TestDocsNameWhatIsThere(t *testing.T) {
 				if n++; !commands[c[1]] {
 					t.Errorf("%s: there is no command in %q", name, code[1])
 				}
-			} else if !strings.HasPrefix(code[1], "--") || name == comingFrom {
+			} else if !strings.HasPrefix(code[1], "--") || slices.Contains(comingFrom, name) {
 				continue // another program's
 			}
 			for _, f := range named.FindAllStringSubmatch(code[1], -1) {
@@ -179,15 +181,16 @@ func TestEveryPackageHasAComment(t *testing.T) {
 	}
 }
 
-// comingFrom is the page that names what other programs have.
-const comingFrom = "cmd/settle/docs/migrating.md"
+// comingFrom lists the pages that name what other programs have.
+var comingFrom = []string{"cmd/settle/docs/migrating.md", "cmd/settle/docs/servers/server-migrating.md"}
 
 // In its tables of what becomes what the column of settle holds what a manifest may.
 func TestDocsNameProperties(t *testing.T) {
-	reference := propertyTables()
+	reference := commandTables() + serverTables()
+	pages := docPages(t)
 	word := regexp.MustCompile(`^([a-z_]+)(?::|$)`)
 	n, ours := 0, -1
-	for row := range strings.Lines(docPages(t)[comingFrom]) {
+	for row := range strings.Lines(pages[comingFrom[0]] + pages[comingFrom[1]]) {
 		cells := strings.Split(strings.ReplaceAll(row, `\|`, "¦"), "|")
 		switch at := slices.IndexFunc(cells, func(cell string) bool { return strings.TrimSpace(cell) == "settle" }); {
 		case len(cells) < 4:

@@ -10,8 +10,6 @@ import (
 // flagSubjects groups the flags of apply and plan by topic in --help. kong's group tags cannot do this: other commands
 // share the flag structs, and the "ssh" group already decides which flags are forwarded to hosts.
 var flagSubjects = []struct{ title, names string }{
-	{"Hosts:", "ssh hosts limit list-hosts sudo ask-sudo local as next-login older follow allow-relative"},
-	{"Rollouts:", "order batch max-failures unreachable before after reboot-timeout"},
 	{"Plans:", "confirm plan out no-guards ask-helpers"},
 	{"Resources:", "only tags skip-tags refresh"},
 	{"Values and secrets:", "var var-file fact facts-file identity vault-password-file vault-id ask-vault-pass"},
@@ -19,6 +17,8 @@ var flagSubjects = []struct{ title, names string }{
 	{"Execution:", "parallel fail-fast run-timeout grace clean-env"},
 	{"Reports and exit codes:", "output stream report ci label strict detailed-exitcode"},
 	{"State:", "state-dir no-state lock-timeout on-missing-state adopt keep"},
+	{"Hosts:", "ssh hosts limit list-hosts sudo ask-sudo local as next-login older follow allow-relative"},
+	{"Rollouts:", "order batch max-failures unreachable before after reboot-timeout"},
 }
 
 // groupFlags sorts flags into the help groups of flagSubjects. A flag that is not listed there keeps its group.

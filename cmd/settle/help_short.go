@@ -20,10 +20,10 @@ const (
 // commonNames maps a command path to the subcommands and flags that -h explains; the others are only listed by name. For a
 // command without an entry, -h explains all subcommands and non-global flags.
 var commonNames = map[string]string{
-	"":             "init plan apply task undo status check type secret help",
-	"plan":         "ssh sudo limit only var out detailed-exitcode verbose",
-	"apply":        "confirm ssh sudo limit only var plan prune verbose",
-	"task":         "force file var parallel again",
+	"":             "init plan apply task undo secret status check help",
+	"plan":         "only var out detailed-exitcode report verbose ssh sudo",
+	"apply":        "only refresh var stream report confirm plan verbose ssh sudo",
+	"task":         "force file var report parallel again",
 	"undo":         "dry-run yes only force ssh sudo limit",
 	"run":          "ssh sudo limit batch output",
 	"gather":       "check hosts limit",
@@ -47,12 +47,14 @@ var commonNames = map[string]string{
 
 // firstSteps are the examples that `settle -h` shows.
 const firstSteps = `
-    settle init                               write a first settle.yaml
-    settle plan                               show what it would change
-    settle apply                              change this machine
-    settle apply --ssh web1 --sudo web.yaml   change another machine
-    settle type add                           list the roles, such as backup
-    settle help exec                          run commands (Choria: help provision)`
+    settle init                         write a first settle.yaml
+    settle plan                         show what would run, and why
+    settle apply --stream               run what is needed, with live output
+    settle apply --refresh exec#build   run it even if it is up to date
+    settle apply --report junit=r.xml   also write the results for CI
+    settle task clean test              run commands by their names
+    settle help exec                    the guide (Choria: help provision)
+    settle help servers                 packages, services, roles and ssh`
 
 // helpRow is one row of the short help: a command, flag or example, and its explanation.
 type helpRow struct{ name, meaning string }

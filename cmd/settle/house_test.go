@@ -268,10 +268,7 @@ func TestEveryResourceTypeIsInTheTable(t *testing.T) {
 
 // The reference page lists every command and flag of the grammar.
 func TestReferenceHasEveryCommandAndFlag(t *testing.T) {
-	text, err := os.ReadFile(filepath.Join(top, "cmd", "settle", "docs", "reference.md"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	text := readPage(t, "reference.md") + readPage(t, "servers/server-reference.md")
 	k := commandModel()
 	var check func(node *kong.Node)
 	check = func(node *kong.Node) {
@@ -280,12 +277,12 @@ func TestReferenceHasEveryCommandAndFlag(t *testing.T) {
 			if flag.Short != 0 {
 				want = "`-" + string(flag.Short) + "`, `--" + flag.Name
 			}
-			if !strings.Contains(string(text), want) {
+			if !strings.Contains(text, want) {
 				t.Errorf("reference.md lacks the flag of %s: %s", node.Path(), want)
 			}
 		}
 		for _, child := range node.Children {
-			if !strings.Contains(string(text), "`settle "+child.Path()) {
+			if !strings.Contains(text, "`settle "+child.Path()) {
 				t.Errorf("reference.md lacks the command %s", child.Path())
 			}
 			check(child)

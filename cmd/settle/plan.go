@@ -74,10 +74,10 @@ func (*planCommand) Help() string {
 	return `Examples:
 
     settle plan                              settle.yaml in this directory
-    settle plan --ssh web1,web2 --sudo       on two other machines
     settle plan --out plan.json site.yaml    save it for settle apply --plan
     settle plan --detailed-exitcode          exit 2 when there is something to do
     settle plan --ask-helpers                see what a provision would change
+    settle plan --ssh web1,web2 --sudo       on two other machines
     settle plan --no-guards site.yaml        start no process at all
     settle plan -v site.yaml                 list unchanged resources too, with the reason
     settle plan --tags web site.yaml         tagged resources and their dependencies

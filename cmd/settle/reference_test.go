@@ -30,7 +30,14 @@ const (
 
 // The reference's tables of properties are those of the program.
 func TestReferenceHasTheTablesOfProperties(t *testing.T) {
-	name := filepath.Join(top, "cmd", "settle", "docs", "properties.md")
+	checkGenerated(t, "properties.md", commandTables())
+	checkGenerated(t, "servers/server-properties.md", serverTables())
+}
+
+// checkGenerated compares the generated part of a page with tables, or rewrites it under -update.
+func checkGenerated(t *testing.T, page, tables string) {
+	t.Helper()
+	name := filepath.Join(top, "cmd", "settle", "docs", page)
 	text, err := os.ReadFile(name)
 	if err != nil {
 		t.Fatal(err)
@@ -38,9 +45,9 @@ func TestReferenceHasTheTablesOfProperties(t *testing.T) {
 	before, rest, ok := strings.Cut(string(text), referenceBegins)
 	got, after, closed := strings.Cut(rest, referenceEnds)
 	if !ok || !closed {
-		t.Fatal("properties.md has no place for the tables")
+		t.Fatalf("%s has no place for the tables", page)
 	}
-	want := "\n" + strings.TrimSpace(propertyTables()) + "\n\n"
+	want := "\n" + strings.TrimSpace(tables) + "\n\n"
 	if *update && got != want {
 		if err := os.WriteFile(name, []byte(before+referenceBegins+want+referenceEnds+after), 0o644); err != nil {
 			t.Fatal(err)
@@ -48,7 +55,7 @@ func TestReferenceHasTheTablesOfProperties(t *testing.T) {
 		return
 	}
 	if diff := cmp.Diff(got, want); diff != "" {
-		t.Errorf("properties.md differs from the properties (go test ./cmd/settle -update): -page +program\n%s", diff)
+		t.Errorf("%s differs from the properties (go test ./cmd/settle -update): -page +program\n%s", page, diff)
 	}
 }
 
@@ -62,8 +69,14 @@ var shortKinds = map[model.Kind]string{
 	model.Refs: "references", model.Template: "path", model.Texts: "strings", model.Condition: "condition",
 }
 
-// propertyTables returns the tables of all keys and properties, as the reference has them.
-func propertyTables() string {
+// commandTables returns the tables of the manual's first book: the keys, the common properties, exec, file and provision.
+func commandTables() string { return propertyTables(true) }
+
+// serverTables returns the tables of the other types.
+func serverTables() string { return propertyTables(false) }
+
+// propertyTables returns the tables of keys and properties, as one book of the manual has them.
+func propertyTables(isFirstBook bool) string {
 	var b strings.Builder
 	cell := strings.NewReplacer("|", `\|`, "\n", " ").Replace
 	table := func(title, text string, properties []model.Property) {
@@ -90,17 +103,22 @@ func propertyTables() string {
 		}
 		b.WriteString("\n" + strings.Join(long, ""))
 	}
-	table("The manifest", "Keys at the top. Other keys are errors, except those that begin with `x-`, which can hold YAML anchors.", schema.Keys)
-	table("A CCM manifest", "Keys under `ccm:`.", schema.CCMKeys)
 	types := typetable.ShippedTypes()
 	file := types[slices.IndexFunc(types, func(t model.Type) bool { return t.Name == "file" })]
 	guards := slices.DeleteFunc(slices.Clone(file.Properties), func(p model.Property) bool { return p.Name != "onlyif" && p.Name != "unless" })
-	table("Every type", "Properties of every resource.", slices.Concat(model.Common, guards))
+	if isFirstBook {
+		table("The manifest", "Keys at the top. Other keys are errors, except those that begin with `x-`, which can hold YAML anchors.", schema.Keys)
+		table("A CCM manifest", "Keys under `ccm:`.", schema.CCMKeys)
+		table("Every type", "Properties of every resource.", slices.Concat(model.Common, guards))
+	}
 	isCommon := func(p model.Property) bool {
 		isOfInstance := strings.Contains(p.Meaning, "the instance only if")
 		return isOfInstance || slices.ContainsFunc(guards, func(guard model.Property) bool { return guard.Meaning == p.Meaning })
 	}
 	for _, t := range types {
+		if slices.Contains([]string{"exec", "file", "provision"}, t.Name) != isFirstBook {
+			continue
+		}
 		text := strings.TrimSpace(strings.ToUpper(t.Meaning[:1]) + t.Meaning[1:] + ".\n\n" + t.More)
 		text += "\n\n"
 		if strings.Contains(t.Example, "subscribe: file#") {
@@ -115,7 +133,7 @@ func propertyTables() string {
 // Every type, property and key that the program explains stands in the
 // reference, under the type it belongs to.
 func TestReferenceHasEveryProperty(t *testing.T) {
-	text := readPage(t, "properties.md")
+	text := readPage(t, "properties.md") + readPage(t, "servers/server-properties.md")
 	for _, p := range manifests.Explained(typetable.ShippedTypes()) {
 		typ, name, dotted := strings.Cut(p.Name, ".")
 		switch {
@@ -189,9 +207,11 @@ func TestEveryEnvironmentVariableIsInTheReference(t *testing.T) {
 	tier.SkipIfShort(t)
 	listed := map[string]bool{}
 	var all strings.Builder
+	const heading = "## Environment variables"
+	documented := section(readPage(t, "reference.md"), heading) + section(readPage(t, "servers/server-reference.md"), heading)
 	for _, e := range environmentVariables {
 		all.WriteString(e.Name + " " + e.Meaning + "\n")
-		if !strings.Contains(section(readPage(t, "reference.md"), "## Environment variables"), "`"+e.Name+"`") {
+		if !strings.Contains(documented, "`"+e.Name+"`") {
 			t.Errorf("reference.md lacks the variable %s", e.Name)
 		}
 	}

@@ -16,7 +16,7 @@ import (
 	fleet "github.com/settle-cm/settle/cmd/settle-fleet/docs"
 )
 
-//go:embed docs/*.md
+//go:embed docs/*.md docs/servers/*.md
 var pageFiles embed.FS
 
 //go:embed docs/moved.txt
@@ -26,7 +26,7 @@ var movedTopics string
 var commandTopics = map[string]string{
 	"access": "logins", "undo": "undo-guide", "capture": "capture-guide", "run": "ssh", "secret": "secrets", "type": "roles", "helper": "provision",
 	"restore": "removing", "owed": "daily", "forget": "daily", "pause": "daily", "resume": "daily", "history": "daily", "show": "daily",
-	"status": "daily", "check": "alerts", "type add": "catalogue", "type update": "catalogue", "type list": "catalogue",
+	"status": "server-daily", "check": "alerts", "type add": "catalogue", "type update": "catalogue", "type list": "catalogue",
 }
 
 const (
@@ -90,8 +90,12 @@ func (a *app) runPager(text string) bool {
 }
 
 func (a *app) openManual() *manual.Manual {
-	own, _ := fs.Sub(pageFiles, "docs") // cannot fail for a valid name
-	return &manual.Manual{Folders: []fs.FS{own, fleet.Pages}, Commands: listCommandNames(), Moved: listMovedTopics(), Columns: min(max(cmp.Or(a.columns, 80), 40), 100), Color: a.color}
+	commands, _ := fs.Sub(pageFiles, "docs") // cannot fail for a valid name
+	servers, _ := fs.Sub(commands, "servers")
+	return &manual.Manual{
+		Folders: []fs.FS{commands, servers, fleet.Pages}, Commands: listCommandNames(), Moved: listMovedTopics(),
+		Columns: min(max(cmp.Or(a.columns, 80), 40), 100), Color: a.color,
+	}
 }
 
 // listMovedTopics maps each help topic that has moved since an earlier release to its current location.

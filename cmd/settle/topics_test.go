@@ -71,6 +71,10 @@ func TestFormerTopicsLeadToTheirText(t *testing.T) {
 		}
 	}
 	for former, title := range map[string]string{
+		"deciding#services":         "Services",
+		"properties#package":        "package",
+		"package":                   "package",
+		"flags-for-other-machines":  "Flags for other machines",
 		"helpers":                   "provision",
 		"access-guide":              "Who must get in",
 		"state#where-it-is":         "Where it is",

@@ -9,10 +9,10 @@ import (
 	"testing"
 )
 
-// readGuide returns a page. Each pair of texts is a value of the page, and the one that the reader writes in its place.
+// readGuide returns a page of the book on servers. Each pair of texts is a value of the page, and the one that the reader writes in its place.
 func readGuide(t *testing.T, name string, pairs ...string) string {
 	t.Helper()
-	text, err := os.ReadFile("../docs/" + name)
+	text, err := os.ReadFile("../docs/servers/" + name)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -127,7 +127,7 @@ docker run -d --init --restart always -p 8080:80 box /busybox httpd -f
 // followPage types the commands of the page. Those that begin with sudo are for the server.
 func (u upgrade) followPage(t *testing.T) {
 	t.Helper()
-	page, err := os.ReadFile("../docs/debian-upgrade.md")
+	page, err := os.ReadFile("../docs/servers/debian-upgrade.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -23,14 +23,8 @@ func TestMain(m *testing.M) { settletest.UnlessShort(m, settletest.Main) }
 // pages returns the text of each page by its path, seen from the repository's top.
 func pages(t *testing.T) map[string]string {
 	t.Helper()
-	names, err := filepath.Glob("*.md")
-	if err != nil || len(names) < 6 {
-		t.Fatalf("%d pages, %v", len(names), err)
-	}
+	names := slices.Concat(listFiles(t, firstBook+"/*.md"), listFiles(t, secondBook+"/*.md"))
 	texts := map[string]string{}
-	for i, name := range names {
-		names[i] = path.Join("cmd/settle/docs", name)
-	}
 	for _, name := range append(names, "README.md", "CONTRIBUTING.md", "cmd/ARCHITECTURE.md") {
 		text, err := os.ReadFile(filepath.Join(top, filepath.FromSlash(name)))
 		if err != nil {
@@ -59,7 +53,7 @@ func makeRoot(t *testing.T) string {
 
 // Every block of a page is run and has to do what the page shows, or says why not.
 func TestPages(t *testing.T) {
-	first := append(listPart(t, "Start"), "README.md")
+	first := append(listPart(t, index, "Start"), "README.md")
 	for name, text := range pages(t) {
 		t.Run(path.Base(name), func(t *testing.T) {
 			if !slices.Contains(first, name) {
@@ -78,7 +72,7 @@ func TestPages(t *testing.T) {
 			for _, err := range wrong {
 				t.Errorf("%s: %v", name, err)
 			}
-			if tried == 0 && name != "CONTRIBUTING.md" && name != index {
+			if tried == 0 && name != "CONTRIBUTING.md" && name != index && name != serverIndex {
 				t.Errorf("%s: nothing in it was tried", name)
 			}
 		})

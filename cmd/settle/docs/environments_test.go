@@ -30,10 +30,10 @@ func TestEnvironmentsGetTheirOwnSecrets(t *testing.T) {
 	}
 	typeBlock(findBlock(t, "secrets.md", "sort keys/*.pub"))
 	typeBlock(&docBlock{text: "$ mkdir -p ~/.ssh && cp ~/demo-key ~/.ssh/id_ed25519\n"})
-	typeBlock(findBlock(t, "application.md", "settle type add app"))
-	typeBlock(findBlock(t, "application.md", "vars_from:"))
+	typeBlock(findBlock(t, "servers/application.md", "settle type add app"))
+	typeBlock(findBlock(t, "servers/application.md", "vars_from:"))
 	manifest := "edition: 3\nname: shop\ninclude: [shop.yaml]\nvars:\n"
-	for line := range strings.Lines(findBlock(t, "roles.md", "overrides_from: env").text) {
+	for line := range strings.Lines(findBlock(t, "servers/roles.md", "overrides_from: env").text) {
 		if key, _, _ := strings.Cut(line, ":"); slices.Contains([]string{"  env", "hierarchy", "overrides_from"}, key) {
 			manifest += line
 		}
@@ -49,7 +49,7 @@ note: shop.yaml:…: vars_from: session_key comes from shop-secrets.yaml.age, wh
 valid: …
 $ rm -r env
 `})
-	typeBlock(findBlock(t, "roles.md", "mv -n shop-secrets.yaml.age"))
+	typeBlock(findBlock(t, "servers/roles.md", "mv -n shop-secrets.yaml.age"))
 	for _, env := range []string{"test", "production"} {
 		typeBlock(&docBlock{text: strings.ReplaceAll(`$ settle validate -q --strict --var env=ENV
 $ settle render -q --var env=ENV | grep -E '^  (session_key|database_password):'

@@ -15,7 +15,13 @@ import (
 	"unicode"
 )
 
-const index = "cmd/settle/docs/README.md"
+// The folders of the manual's two books, and their index pages.
+const (
+	firstBook   = "cmd/settle/docs"
+	secondBook  = firstBook + "/servers"
+	index       = firstBook + "/README.md"
+	serverIndex = secondBook + "/README.md"
+)
 
 var (
 	link      = regexp.MustCompile(`\]\(([^)\s]+)\)`)
@@ -35,6 +41,16 @@ func readFile(t *testing.T, dir, name string) string {
 	return string(text)
 }
 
+// listFiles returns the files that match a pattern, as paths from the repository's top.
+func listFiles(t *testing.T, pattern string) []string {
+	t.Helper()
+	names, err := fs.Glob(os.DirFS(top), pattern)
+	if err != nil || len(names) == 0 {
+		t.Fatalf("%d files match %s, %v", len(names), pattern, err)
+	}
+	return names
+}
+
 // target is the file and the heading that a link leads to.
 type target struct{ file, anchor string }
 
@@ -52,16 +68,16 @@ func listLinks(name, text string) (targets []target) {
 	return targets
 }
 
-// listPart returns the pages that the index lists under a heading.
-func listPart(t *testing.T, part string) (names []string) {
+// listPart returns the pages that an index page lists under a heading.
+func listPart(t *testing.T, page, part string) (names []string) {
 	t.Helper()
-	_, text, _ := strings.Cut(readFile(t, top, index), "\n## "+part+"\n")
+	_, text, _ := strings.Cut(readFile(t, top, page), "\n## "+part+"\n")
 	text, _, _ = strings.Cut(text, "\n## ")
-	for _, to := range listLinks(index, text) {
+	for _, to := range listLinks(page, text) {
 		names = append(names, to.file)
 	}
 	if len(names) == 0 {
-		t.Fatalf("the index has no pages under %s", part)
+		t.Fatalf("%s has no pages under %s", page, part)
 	}
 	return names
 }
@@ -77,35 +93,30 @@ func countWords(text string) (n int) {
 }
 
 func TestIndexListsEveryPageOnce(t *testing.T) {
-	listed := map[string]int{}
-	for _, part := range []string{"Start", "One server", "Every day", "Subjects", "Reference", "Appendix"} {
-		for _, name := range listPart(t, part) {
-			listed[name]++
-		}
-	}
-	names, err := fs.Glob(os.DirFS(top), "cmd/*/docs/*.md")
-	if err != nil || len(names) == 0 {
-		t.Fatalf("%d pages, %v", len(names), err)
-	}
 	topics := map[string]bool{}
-	for _, name := range names {
-		if topics[path.Base(name)] {
-			t.Errorf("%s has the name of another page, so settle help and the packages would lose one", name)
+	for page, names := range map[string][]string{
+		index:       listFiles(t, firstBook+"/*.md"),
+		serverIndex: slices.Concat(listFiles(t, secondBook+"/*.md"), listFiles(t, "cmd/settle-fleet/docs/*.md")),
+	} {
+		listed := map[string]int{}
+		for _, to := range listLinks(page, strings.Join(tableRow.FindAllString(readFile(t, top, page), -1), "\n")) {
+			listed[to.file]++
 		}
-		topics[path.Base(name)] = true
-		if name != index && listed[name] != 1 {
-			t.Errorf("the index lists %s %d times", name, listed[name])
+		for _, name := range slices.DeleteFunc(names, func(name string) bool { return name == page }) {
+			if topics[path.Base(name)] {
+				t.Errorf("%s has the name of another page, so settle help and the packages would lose one", name)
+			}
+			topics[path.Base(name)] = true
+			if listed[name] != 1 {
+				t.Errorf("%s lists %s %d times", page, name, listed[name])
+			}
 		}
 	}
 }
 
 func TestIndexListsEveryExample(t *testing.T) {
-	listed := listPart(t, "Examples")
-	names, err := fs.Glob(os.DirFS(top), "manifests/examples/[^.]*")
-	if err != nil || len(names) == 0 {
-		t.Fatalf("%d examples, %v", len(names), err)
-	}
-	for _, name := range names {
+	listed := slices.Concat(listPart(t, index, "Examples"), listPart(t, serverIndex, "Examples"))
+	for _, name := range listFiles(t, "manifests/examples/[^.]*") {
 		if !slices.Contains(listed, name) && !slices.Contains(listed, name+".yaml") && path.Base(name) != "work" { // the examples write there
 			t.Errorf("the index lacks %s", name)
 		}
@@ -151,15 +162,22 @@ func TestGuidesAreShort(t *testing.T) {
 	if n := countWords(example); n != 5 {
 		t.Fatalf("%d words in %q", n, example)
 	}
-	for part, most := range map[string]int{"One server": 1200, "Every day": 1200, "Subjects": 1600} {
-		for _, name := range listPart(t, part) {
-			if n := countWords(readFile(t, top, name)); n > most {
-				t.Errorf("%s has %d words, and may have %d: move its exceptions to the reference", name, n, most)
+	for _, part := range []struct {
+		index, heading string
+		most           int
+	}{
+		{index, "Commands", 1600}, {index, "In CI", 1600}, {index, "Files and values", 1600}, {index, "Every day", 1200},
+		{serverIndex, "One server", 1200}, {serverIndex, "Every day", 1600}, {serverIndex, "Describe a server", 1600},
+		{serverIndex, "Organise a site", 1600}, {serverIndex, "Run it", 1600},
+	} {
+		for _, name := range listPart(t, part.index, part.heading) {
+			if n := countWords(readFile(t, top, name)); n > part.most {
+				t.Errorf("%s has %d words, and may have %d: move its exceptions to the reference", name, n, part.most)
 			}
 		}
 	}
 	start := 0
-	for _, name := range listPart(t, "Start") {
+	for _, name := range listPart(t, index, "Start") {
 		start += countWords(readFile(t, top, name))
 	}
 	if start > 3000 {

@@ -43,7 +43,7 @@ func TestAlertsLookAtWhatIsThere(t *testing.T) {
 			Rules []struct{ Alert, Expr string }
 		}
 	}
-	decode(t, block(t, "unattended.md", "# rules for Prometheus"), &rules)
+	decode(t, block(t, "servers/unattended.md", "# rules for Prometheus"), &rules)
 	file := string(render.Metrics([]model.Report{{Mode: "plan", Manifest: "/etc/settle/site.yaml"}}, render.Options{}))
 	metric := regexp.MustCompile(`settle_[a-z_]+`)
 	n := 0

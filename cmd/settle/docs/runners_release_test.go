@@ -23,7 +23,7 @@ func testReleaseWorkflow(t *testing.T, p *project, workflow string) {
 	t.Helper()
 	p.m.Install(t, "sudo make curl python3")
 	p.serveSSH("staging.example.org shop.example.org")
-	blocks, err := parsePage(readFile(t, ".", "artifacts.md"))
+	blocks, err := parsePage(readFile(t, "servers", "artifacts.md"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -98,7 +98,7 @@ var pageExit = regexp.MustCompile(`# exit (\d+)$`)
 
 // testPage types the commands of the page, and writes the files that it shows.
 func (b box) testPage(t *testing.T) {
-	page, err := os.ReadFile("../docs/ssh.md")
+	page, err := os.ReadFile("../docs/servers/ssh.md")
 	if err != nil {
 		t.Fatal(err)
 	}

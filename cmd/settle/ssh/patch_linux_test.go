@@ -23,7 +23,7 @@ printf 'Suite: t-security\nDate: %s\nSHA256:\n %.64s %s Packages\n' "$(date -Ru)
 // testPatchRun applies the patch run of the guide, and its variant for saved plans.
 func (b box) testPatchRun(t *testing.T, web2 box, reboot func(script string, code int, patterns ...string)) {
 	t.Helper()
-	page, err := os.ReadFile("../docs/rollouts.md")
+	page, err := os.ReadFile("../docs/servers/rollouts.md")
 	shown := regexp.MustCompile("(?s)file: patch.yaml -->\n```yaml\n(.*?)```.*`(settle apply .*?)`.*`(onlyif: .*?)`").FindStringSubmatch(string(page))
 	if shown == nil {
 		t.Fatalf("the guide has no patch run: %v", err)

@@ -4,10 +4,12 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/settle-cm/settle/cmd/internal/report/columns"
 )
 
-// describedGroups is how many index groups Overview shows with summaries: getting started, the main guides, and daily use.
-const describedGroups = 3
+// describedGroups is how many index groups Overview shows with summaries: getting started, and the guides to commands.
+const describedGroups = 2
 
 // Index lists each topic with its summary.
 func (m *Manual) Index() string {
@@ -24,7 +26,7 @@ func (m *Manual) Overview() string {
 		for _, t := range group {
 			names = append(names, t.Name)
 		}
-		text.WriteString(group[0].Group + ":\n" + m.hang("  ", strings.Join(names, ", ")))
+		text.WriteString(columns.Wrap(group[0].Group+": "+strings.Join(names, ", "), 0, 2, m.Columns) + "\n")
 	}
 	return text.String()
 }

@@ -37,7 +37,7 @@ func (m *Manual) wordLink(text, target string) string {
 	case topic != "":
 		target = "help " + topic + target[len(file):]
 	default:
-		target = strings.TrimPrefix(file, toTop) + " in the source"
+		target = strings.ReplaceAll(file, "../", "") + " in the source"
 	}
 	return text + " [" + target + "]"
 }

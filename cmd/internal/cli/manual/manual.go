@@ -18,7 +18,7 @@ import (
 
 // Manual holds the manual's pages and the display settings.
 type Manual struct {
-	Folders  []fs.FS // page names must be unique across folders
+	Folders  []fs.FS // the first contains both index pages; other page names must be unique across folders
 	Commands []string
 	Moved    map[string]string // old PAGE or PAGE#SECTION -> current location
 	Columns  int
@@ -28,19 +28,29 @@ type Manual struct {
 // Topic is a page that the index lists.
 type Topic struct{ Name, Group, Summary string }
 
-// index is the topic of the page that lists the others.
-const index = "index"
+// The manual has two books, and an index page lists the pages of each. These are the topics of the index pages.
+const (
+	index       = "index"
+	serverIndex = "servers"
+)
+
+// indexFiles maps the topic of an index page to its file.
+var indexFiles = map[string]string{index: "README.md", serverIndex: "servers/README.md"}
+
+// The sections of these pages, such as package or exit-codes, are topics by themselves.
+var (
+	propertyPages  = []string{"properties", "server-properties"}
+	referencePages = []string{"reference", "server-reference"}
+)
 
 // guideSuffix is appended to the topic of a page that has the same name as a command.
 const guideSuffix = "-guide"
 
 // read returns the text of a topic's page, or "".
 func (m *Manual) read(topic string) string {
-	if topic == index {
-		topic = "README"
-	}
+	file := cmp.Or(indexFiles[topic], strings.TrimSuffix(topic, guideSuffix)+".md")
 	for _, folder := range m.Folders {
-		text, err := fs.ReadFile(folder, strings.TrimSuffix(topic, guideSuffix)+".md")
+		text, err := fs.ReadFile(folder, file)
 		if err == nil {
 			return string(text)
 		}
@@ -52,8 +62,10 @@ func (m *Manual) read(topic string) string {
 func (m *Manual) findTopic(file string) string {
 	name, isPage := strings.CutSuffix(path.Base(file), ".md")
 	switch {
-	case !isPage || strings.HasPrefix(file, toTop) || m.read(name) == "":
+	case !isPage || leavesManual(file) || m.read(name) == "":
 		return ""
+	case strings.HasSuffix(file, indexFiles[serverIndex]):
+		return serverIndex
 	case name == "README":
 		return index
 	case slices.Contains(m.Commands, name):
@@ -62,21 +74,31 @@ func (m *Manual) findTopic(file string) string {
 	return name
 }
 
-// ListTopics returns the topics in the order of the index.
-func (m *Manual) ListTopics() (topics []Topic) {
-	for _, b := range parse(m.read(index)) {
+// leavesManual reports whether a link target is outside the folders of the manual, like the repository's README.md.
+func leavesManual(file string) bool {
+	return strings.HasPrefix(file, toTop) && !strings.Contains(file, "/docs/")
+}
+
+// ListTopics returns the topics in the order of the index pages.
+func (m *Manual) ListTopics() []Topic {
+	topics := m.listIndexed(index)
+	for _, t := range m.listIndexed(serverIndex) {
+		topics = append(topics, Topic{t.Name, "Servers, " + strings.ToLower(t.Group), t.Summary})
+	}
+	return topics
+}
+
+// listIndexed returns the topics in the tables of one index page.
+func (m *Manual) listIndexed(page string) (topics []Topic) {
+	for _, b := range parse(m.read(page)) {
 		for i := 1; i < len(b.rows); i++ {
-			group := b.section
-			if b.rows[0][0] != "page" {
-				group += " " + b.rows[0][0]
-			}
 			to := linkOrCode().FindStringSubmatch(b.rows[i][0])
 			if to == nil {
 				continue
 			}
 			name := m.findTopic(to[2])
 			if name != "" {
-				topics = append(topics, Topic{name, group, b.rows[i][1]})
+				topics = append(topics, Topic{name, b.section, b.rows[i][1]})
 			}
 		}
 	}
@@ -84,17 +106,14 @@ func (m *Manual) ListTopics() (topics []Topic) {
 }
 
 // Show formats a page, or one section for TOPIC#SECTION. For a resource type without its own page, it shows the type's
-// section of properties.md. A section of reference.md, such as exit-codes, needs no page name either.
+// section of the properties. A section of the reference, such as exit-codes, needs no page name either.
 func (m *Manual) Show(topic string) (string, error) {
 	name, section, _ := strings.Cut(strings.ToLower(topic), "#")
 	name, section = m.follow(strings.TrimSuffix(name, ".md"), section)
 	blocks := parse(m.read(name))
 	switch {
 	case len(blocks) == 0:
-		blocks = selectSection(parse(m.read("properties")), name)
-		if len(blocks) == 0 {
-			blocks = selectSection(parse(m.read("reference")), name)
-		}
+		blocks = selectSection(m.parsePages(slices.Concat(propertyPages, referencePages)), name)
 	case section != "":
 		blocks = selectSection(blocks, section)
 		if len(blocks) == 0 {
@@ -105,6 +124,14 @@ func (m *Manual) Show(topic string) (string, error) {
 		return "", m.refuse(topic)
 	}
 	return m.layOut(blocks), nil
+}
+
+// parsePages returns the blocks of several pages, one page after the other.
+func (m *Manual) parsePages(topics []string) (blocks []block) {
+	for _, topic := range topics {
+		blocks = append(blocks, parse(m.read(topic))...)
+	}
+	return blocks
 }
 
 // follow returns the current location of a page or section. A section that is not in m.Moved is assumed to have moved with
@@ -125,7 +152,7 @@ func (m *Manual) refuse(topic string) error {
 		names = append(names, t.Name)
 	}
 	words := strings.ReplaceAll(topic, "-", " ")
-	for _, b := range parse(m.read("properties")) {
+	for _, b := range m.parsePages(propertyPages) {
 		if b.level > 1 {
 			names = append(names, anchorOf(b.section))
 		}

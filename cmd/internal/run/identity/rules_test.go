@@ -200,13 +200,15 @@ func TestAPlanDoesNotSayThatItHasRenamed(t *testing.T) {
 // findMessages returns the messages that a pattern finds in the manual.
 func findMessages(t *testing.T, pattern string) []string {
 	t.Helper()
-	page, err := os.ReadFile("../../../settle/docs/identity.md")
-	if err != nil {
-		t.Fatal(err)
-	}
 	var messages []string
-	for _, found := range regexp.MustCompile(pattern).FindAllStringSubmatch(string(page), -1) {
-		messages = append(messages, found[1])
+	for _, name := range []string{"identity.md", "servers/server-identity.md"} {
+		page, err := os.ReadFile("../../../settle/docs/" + name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, found := range regexp.MustCompile(pattern).FindAllStringSubmatch(string(page), -1) {
+			messages = append(messages, found[1])
+		}
 	}
 	return messages
 }
