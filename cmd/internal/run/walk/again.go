@@ -22,7 +22,7 @@ type guardResults struct {
 }
 
 // recheckGuards reevaluates the guards of finished resources whenever a sequence of removals starts or ends. It is called
-// before each node is applied, and after the last node.
+// before each node of a pass with removals is applied, and after the last node.
 func (w *Walk) recheckGuards(ctx context.Context, isRemoval bool) {
 	g := &w.guards
 	g.mu.Lock()

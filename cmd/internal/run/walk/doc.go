@@ -23,7 +23,8 @@
 //
 // # Where to look
 //
-//	the pass, and the steps for one node                  walk.go, steps.go
+//	the pass, and the steps for a declared resource       walk.go, steps.go
+//	the further steps in a pass with removals             removal_steps.go
 //	why an object is kept, or its removal delayed         stay.go
 //	  which failures and guards delay a removal           failures.go
 //	  which objects are in use                            use.go
@@ -42,5 +43,6 @@
 //
 // The tests are table-driven. Cases with facts and several passes need a whole run, and are in testdata/script.
 //
-// To add a step before or after a resource is applied, edit Walk.act or turn.work in steps.go.
+// To add a step before or after a resource is applied, edit Walk.act or turn.work in steps.go. A removal
+// passes removal.act and turn.work instead. A step that only a pass with removals needs goes into removal_steps.go.
 package walk

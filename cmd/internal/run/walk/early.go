@@ -61,7 +61,7 @@ func (t *turn) attemptAgain(ctx context.Context) {
 // listSuspectPurges returns the pending directory purges whose files may have caused this node to fail.
 func (t *turn) listSuspectPurges() (list []*removal) {
 	w := t.walk
-	if w.ledger == nil || t.task.Resource.Removal { // a run without state has no backup to restore from
+	if w.ledger == nil { // a run without state has no backup to restore from
 		return nil
 	}
 	if !hasFailed(&t.result) || t.result.Ignored || t.result.Stop != nil {
@@ -161,8 +161,7 @@ func (t *turn) purgeEarly(ctx context.Context, purge *removal) bool {
 		return false
 	}
 	early.superviseChange(ctx)
-	w.recheckGuards(ctx, true)
-	early.attempt(ctx)
+	early.attemptRemoval(ctx)
 	early.result.Acted = false // concludeEarly writes the journal's end record
 	purge.early = &early.result
 	return true
@@ -176,7 +175,7 @@ func (t *turn) checkEarly(ctx context.Context, purge *removal) *turn {
 	task.ID = purge.resource.ID()
 	task.Stray = nil
 	task.Ask = model.Ask{ID: task.ID, IsAside: true, RemembersState: true}
-	t.walk.prepare(ctx, &task)
+	purge.prepare(ctx, &task)
 	checked, rest := t.walk.opts.Engine.Act(ctx, task)
 	return &turn{walk: t.walk, task: task, checked: checked, rest: rest, stage: model.Stage{RemembersState: true}}
 }

@@ -33,7 +33,7 @@ func (w *Walk) findPackaged(ctx context.Context) {
 // refuseOwn returns a failed result if the resource has `own: true` for a file that belongs to a package, or nil.
 func (w *Walk) refuseOwn(t *engine.Task) *model.Result {
 	packages := w.packaged[t.ID]
-	if len(packages) == 0 || t.Resource.Removal {
+	if len(packages) == 0 {
 		return nil
 	}
 	reason := "refusing to own " + prune.FindOwnPath(t.Resource) + ": it belongs to the " + packages[0].String() + "; leave own out"

@@ -13,9 +13,9 @@ import (
 // started, but the successor may need its port. So the daemon is stopped first, and restarted if it is not removed after
 // all.
 //
-// The walk calls loadSuspended at the start and finish at the end. For each node it calls stopBeforeAttempt, stopForRetry and resumeOrNote, or
-// announce in a plan. These lock Walk.crossNode. A removal never runs in parallel, so it reads its own daemon field without
-// that lock.
+// The walk calls loadSuspended at the start and finish at the end. For each declared resource in a pass with removals, it
+// calls stopBeforeAttempt, stopForRetry and resumeOrNote, or announce in a plan. These lock Walk.crossNode. A removal never
+// runs in parallel, so it reads its own daemon field without that lock.
 type handover struct {
 	walk      *Walk
 	suspended []model.Suspension // the stopped units, including those left by a killed run
@@ -125,7 +125,7 @@ func (h *handover) finish(ctx context.Context) {
 // refreshes a service, or installs a package.
 func (h *handover) chooseTime(t *engine.Task, checked *model.Result) stopTime {
 	w := h.walk
-	if len(w.removals) == 0 || w.pruneNow || t.Resource.Removal {
+	if w.pruneNow {
 		return never
 	}
 	if checked.Fails != model.No || h.repeatsFailure(t.Resource) { // the resource is expected to fail anyway

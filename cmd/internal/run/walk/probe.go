@@ -19,6 +19,15 @@ func probe(ctx context.Context, spec model.Spec, ask model.Ask) (model.Decision,
 	return spec.Check(ctx, ask)
 }
 
+// prepare fills in t for a Check out of order, of either a declared resource or a removal.
+func (w *Walk) prepare(ctx context.Context, t *engine.Task) {
+	if r := w.removalAt(t.Index); r != nil {
+		r.prepare(ctx, t)
+		return
+	}
+	w.prepareAsk(t)
+}
+
 // probeDeclared checks declared resource n out of order, with the same inputs as when it is processed normally.
 func (w *Walk) probeDeclared(ctx context.Context, n int, ask model.Ask) (model.Decision, error) {
 	t := engine.Task{Resource: w.node(n), Index: n, Ask: ask}

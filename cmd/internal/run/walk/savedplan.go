@@ -10,14 +10,11 @@ import (
 // If a saved plan shows the removal of an account, it also allows the steps that revoke the account's access while that
 // removal is delayed.
 
-// chooseAct returns the engine.Act for node n. An account expiry compares itself with the saved plan, because a refusal by
-// the engine would also stop the other expiries.
-func (w *Walk) chooseAct(n int) engine.Act {
-	r := w.removalAt(n)
-	if r == nil || w.isPlan {
-		return w.opts.Engine.Act
-	}
-	if r.isAccountExpiry() || r.goesWithShownAccount() {
+// chooseAct returns the engine.Act for r. An account expiry compares itself with the saved plan, because a refusal by the
+// engine would also stop the other expiries.
+func (r *removal) chooseAct() engine.Act {
+	w := r.walk
+	if !w.isPlan && (r.isAccountExpiry() || r.goesWithShownAccount()) {
 		return engine.Apply
 	}
 	return w.opts.Engine.Act

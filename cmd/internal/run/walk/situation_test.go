@@ -364,6 +364,11 @@ func describeState(memory model.Memory) (text string) {
 	for _, u := range memory.Suspended {
 		text += fmt.Sprintf("suspended %s\n", u.Unit)
 	}
+	for _, o := range memory.Owed {
+		if o.By == model.ByRestart {
+			text += fmt.Sprintf("pending restart of %s\n", o.ID)
+		}
+	}
 	return text
 }
 

@@ -9,13 +9,16 @@ import (
 	"github.com/settle-cm/settle/model/engine"
 )
 
+// This file has the steps of a declared resource, in order. Walk.act branches twice into removal_steps.go: for a removal,
+// and for a declared resource in a pass with removals.
+
 // act checks a node, in both plan and apply. If the node must be applied, act also returns the function that does so,
 // turn.work.
 func (w *Walk) act(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {
 	w.working.RLock()
 	defer w.working.RUnlock()
-	if r := w.removalAt(t.Index); r != nil && r.early != nil {
-		return *r.early, nil
+	if r := w.removalAt(t.Index); r != nil {
+		return r.act(ctx, t)
 	}
 	if held := w.skipHeld(&t); held != nil {
 		return *held, nil
@@ -24,41 +27,54 @@ func (w *Walk) act(ctx context.Context, t engine.Task) (model.Result, engine.Res
 		return *refused, nil
 	}
 
-	w.prepare(ctx, &t)
+	w.prepareAsk(&t)
 	w.looks.noteCheck(t.Index)
 	t.Ask.Batched = w.batches.take(ctx, t.Resource.Type, t.Index)
-	o, rest := w.checkNode(ctx, t)
-	if rest == nil {
-		w.failOnWarnings(t.Resource, &o)
-		w.recordUnchanged(t.Resource, &o)
-	}
-	w.markPurgeMayRun(&t, &o)
-	if w.delayRemoval(ctx, &t, &o, rest != nil) {
-		return o, nil
-	}
+	o, rest := w.checkNode(ctx, t, w.opts.Engine.Act)
+	w.markPurgeMayRun(&t, &o) // also in a pass without removals, because an unread fact postpones them
 	if rest != nil {
 		if refused := w.admit(ctx, &t); refused != nil {
 			return *refused, nil
 		}
 	}
-	w.markMayRunForFact(&t, &o)
-	w.handover.announce(ctx, &t, &o)
-	w.putBack(ctx, t.Index, &o)
+	if len(w.removals) > 0 {
+		return w.actAmongRemovals(ctx, t, o, rest)
+	}
 	if rest == nil {
 		return o, nil
 	}
-	return o, (&turn{walk: w, task: t, checked: o, rest: rest}).work
+	return o, (&turn{walk: w, task: t, checked: o, rest: rest, change: (*turn).attempt}).work
 }
 
-// checkNode runs the Check of a node and returns the function that applies it, if needed. In a second traversal, only nodes
-// that need a change are compared with the saved plan, because the planned work is already done.
-func (w *Walk) checkNode(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {
-	if t.Ask.IsRepeated && w.run.HasSavedPlan {
-		if o, rest := engine.Apply(ctx, t); rest == nil {
-			return o, nil
-		}
+// prepareAsk fills in the run-wide parts of t.Ask, such as the lookups for object owners and cached guard results.
+func (w *Walk) prepareAsk(t *engine.Task) {
+	t.Ask.Owner = w.owners[t.Resource.Type]
+	t.Ask.Proof = w.ledger.FindFingerprint
+	t.Ask.NeedsReversal = w.run.NeedsReversal()
+	if schedule.Purges(t.Resource) {
+		typ := t.Resource.Type
+		t.Ask.Owner = func(o model.Object) string { return w.Schedule.FindOwner(o, typ, true) }
 	}
-	return w.chooseAct(t.Index)(ctx, t)
+	if w.opts.Guards != nil {
+		t.Ask.Recall = w.opts.Guards.Recall
+	}
+}
+
+// checkNode runs the Check of a node through act, and returns the function that applies the node, if needed. In a second
+// traversal, only nodes that need a change are compared with the saved plan, because the planned work is already done.
+func (w *Walk) checkNode(ctx context.Context, t engine.Task, act engine.Act) (o model.Result, rest engine.Rest) {
+	isPlanDone := t.Ask.IsRepeated && w.run.HasSavedPlan
+	if isPlanDone {
+		o, rest = engine.Apply(ctx, t)
+	}
+	if !isPlanDone || rest != nil {
+		o, rest = act(ctx, t)
+	}
+	if rest == nil {
+		w.failOnWarnings(t.Resource, &o)
+		w.recordUnchanged(t.Resource, &o)
+	}
+	return o, rest
 }
 
 // admit returns a result if a node that needs a change must not start, or nil.
@@ -81,6 +97,7 @@ type turn struct {
 	task    engine.Task
 	checked model.Result
 	rest    engine.Rest
+	change  func(*turn, context.Context) // attempt, attemptAmongRemovals or attemptRemoval
 	stage   model.Stage
 	result  model.Result // result of the latest attempt
 }
@@ -96,16 +113,7 @@ func (t *turn) work(ctx context.Context, stage model.Stage) model.Result {
 	t.stage = stage
 
 	t.superviseChange(ctx)
-	w.recheckGuards(ctx, t.task.Resource.Removal)
-	stops := w.handover.stopBeforeAttempt(ctx, t)
-	t.attempt(ctx)
-	if w.handover.stopForRetry(ctx, t) {
-		stops.areNeeded = true
-		t.attempt(ctx)
-	}
-	t.retryAfterPurges(ctx)
-	w.handover.resumeOrNote(ctx, t, stops)
-	w.putBack(ctx, t.task.Index, &t.result)
+	t.change(t, ctx)
 	t.noteStaleFact()
 	w.looks.noteResult(t.task.Index, &t.result)
 	return t.result
@@ -130,26 +138,7 @@ func (t *turn) attempt(ctx context.Context) {
 
 	ledgerErr := w.ledger.Conclude(intent, &t.result)
 	recorderErr := w.run.Recorder.EndStep(ctx, step, &t.result, len(t.checked.Traces))
-	journalErr := t.oweRestarts()
-	t.result.Stop = cmp.Or(t.result.Stop, ledgerErr, recorderErr, journalErr)
-}
-
-// oweRestarts records in the journal that a removal's refreshes are restarts, because a later run cannot derive that from
-// the manifest.
-func (t *turn) oweRestarts() error {
-	w := t.walk
-	r := w.Schedule.RemovalAt(t.task.Index)
-	if r == nil || t.result.Status != model.Changed {
-		return nil
-	}
-	var records []model.Record
-	for _, id := range w.Schedule.ListRestarted(r) {
-		records = append(records, model.Record{Kind: model.RecordOwed, ID: id, By: model.ByRestart, Run: w.run.Report().Run})
-	}
-	if records == nil {
-		return nil
-	}
-	return w.opts.Engine.Journal.Append(records, false)
+	t.result.Stop = cmp.Or(t.result.Stop, ledgerErr, recorderErr)
 }
 
 // noteStaleFact adds a note if this resource changed after a fact that requires it was read, as can happen after a removal.
@@ -169,29 +158,6 @@ func (w *Walk) waitUntilAlone() (end func()) {
 	return func() {
 		w.working.Unlock()
 		w.working.RLock()
-	}
-}
-
-// prepare fills in the run-wide parts of t.Ask, such as the lookups for object owners and cached guard results.
-func (w *Walk) prepare(ctx context.Context, t *engine.Task) {
-	t.Ask.Owner = w.owners[t.Resource.Type]
-	t.Ask.Proof = w.ledger.FindFingerprint
-	t.Ask.NeedsReversal = w.run.NeedsReversal()
-	if schedule.Purges(t.Resource) {
-		typ := t.Resource.Type
-		t.Ask.Owner = func(o model.Object) string { return w.Schedule.FindOwner(o, typ, true) }
-	}
-	if r := w.removalAt(t.Index); r != nil {
-		t.Resource = &r.resource
-		if r.object().Kind == model.ObjectUser {
-			t.Ask.Owner = w.treatUsersAsOwners(ctx, t.Ask, model.ObjectGroup)
-		}
-	}
-	if w.kindOf(t.Index) == schedule.KindPurge {
-		t.Ask.Owner = w.treatUsersAsOwners(ctx, t.Ask, model.ObjectPath)
-	}
-	if w.opts.Guards != nil {
-		t.Ask.Recall = w.opts.Guards.Recall
 	}
 }
 

@@ -31,12 +31,11 @@ func (w *Walk) markPurgeMayRun(t *engine.Task, o *model.Result) {
 
 // markMayRunForFact marks a planned removal as "may run" if a resource that depends on an unread fact may declare the same
 // object.
-func (w *Walk) markMayRunForFact(t *engine.Task, o *model.Result) {
-	r := w.removalAt(t.Index)
-	if r == nil || r.isPurge() || r.isAccountExpiry() {
+func (r *removal) markMayRunForFact(o *model.Result) {
+	if r.isPurge() || r.isAccountExpiry() {
 		return
 	}
-	if o.Status == model.WouldRun && w.Schedule.MayDeclareAgain(r.scheduled) {
+	if o.Status == model.WouldRun && r.walk.Schedule.MayDeclareAgain(r.scheduled) {
 		markMayRun(o)
 		o.Reason = "will be removed, unless a resource that waits for a fact has it: " + r.orphan.String()
 	}

@@ -6,7 +6,6 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/run/prune"
 	"github.com/settle-cm/settle/model"
-	"github.com/settle-cm/settle/model/engine"
 )
 
 // This file evaluates the rules in stay.go that delay a removal, and updates the removal's result.
@@ -34,10 +33,10 @@ type dueRemoval struct {
 	mayLockOut    bool
 }
 
-// delayRemoval reports whether the checked node is a removal that must be delayed. If so, it replaces the result o.
-func (w *Walk) delayRemoval(ctx context.Context, t *engine.Task, o *model.Result, hasWork bool) bool {
-	r := w.removalAt(t.Index)
-	if r == nil || r.isAccountExpiry() {
+// delay reports whether the checked removal must be delayed. If so, it replaces the result o.
+func (r *removal) delay(ctx context.Context, ask model.Ask, o *model.Result, hasWork bool) bool {
+	w := r.walk
+	if r.isAccountExpiry() {
 		return false
 	}
 	if o.Stop != nil && isInUse(r.kept) { // keeping an object that is in use does not violate a saved plan
@@ -51,7 +50,7 @@ func (w *Walk) delayRemoval(ctx context.Context, t *engine.Task, o *model.Result
 	}
 	result := *o // copied here so that only removals with work to do allocate
 	w.opts.Supervisor.NoteRemoval(ctx, r.object(), &result)
-	d := &dueRemoval{walk: w, removal: r, ask: t.Ask, result: &result}
+	d := &dueRemoval{walk: w, removal: r, ask: ask, result: &result}
 	waits := d.apply(ctx, limitRules) || d.apply(ctx, d.chooseRules(ctx))
 	*o = result
 	return waits
