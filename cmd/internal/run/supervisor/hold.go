@@ -34,6 +34,10 @@ type holdState struct {
 	skipped  []string // ids of the held resources and removals skipped so far
 }
 
+func newHoldState(found *undo.Hold) *holdState {
+	return &holdState{found: found, stored: found.Clone(), removals: map[dueRemoval]bool{}}
+}
+
 // dueRemoval is a pending removal and how the hold treats it. A purge is classified again in each pass.
 type dueRemoval struct {
 	id   string
@@ -42,8 +46,8 @@ type dueRemoval struct {
 
 // review decides whether the stored hold found still applies to this run.
 func (s *Supervisor) review(ctx context.Context, found *undo.Hold, all undo.Holds) *holdState {
-	stored := found.Clone()
-	h := &holdState{found: found, stored: stored, removals: map[dueRemoval]bool{}}
+	h := newHoldState(found)
+	stored := h.stored
 	unseen := s.logins.FindStrictHold(stored)
 	if unseen == nil && s.skipsHold(stored) {
 		h.isUnselected = true
@@ -221,9 +225,11 @@ func (s *Supervisor) keep(h *holdState) *undo.Hold {
 // isLiftedButUnapplied reports whether this run was allowed to retry changes that had locked an admin out, but did not apply all
 // of them. Their hold then stays on disk, so that a later run that cannot test the login does not apply them.
 func (s *Supervisor) isLiftedButUnapplied(h *holdState) bool {
-	if h.isInForce || !h.stored.IsUndetectableWith(undo.DetectFromConfig) {
-		return false
-	}
+	return !h.isInForce && h.stored.IsUndetectableWith(undo.DetectFromConfig) && s.isPartlyUnapplied(h)
+}
+
+// isPartlyUnapplied reports whether this run may have left out a change or a removal of h.
+func (s *Supervisor) isPartlyUnapplied(h *holdState) bool {
 	return s.hasMissedChange(h) || s.hasMissedRemoval(h)
 }
 

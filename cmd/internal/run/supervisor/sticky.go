@@ -19,7 +19,9 @@ const againFlagGiven = "--again was given"
 func liftAll(all undo.Holds) (lifted holdStates) {
 	for _, found := range all {
 		if found.IsSticky {
-			lifted = append(lifted, &holdState{found: found, stored: found.Clone(), endReason: againFlagGiven, removals: map[dueRemoval]bool{}})
+			h := newHoldState(found)
+			h.endReason = againFlagGiven
+			lifted = append(lifted, h)
 		}
 	}
 	return lifted
@@ -44,7 +46,7 @@ func (s *Supervisor) hasAppliedFix(ctx context.Context, h *holdState) bool {
 		return false
 	}
 	// A higher `again` ends the whole hold, so the run must have applied every held change and removal.
-	if h.found.IsRetriedBy(s.run.Project.Whole) && (s.hasMissedChange(h) || s.hasMissedRemoval(h)) {
+	if h.found.IsRetriedBy(s.run.Project.Whole) && s.isPartlyUnapplied(h) {
 		return false
 	}
 	return !slices.ContainsFunc(s.run.Walked.Results, func(o model.Result) bool { return o.Blocks() && h.found.Concerns(&o) })
