@@ -149,18 +149,19 @@ func (p inputPattern) matches(f *file) bool {
 		return false
 	}
 	isNamed := p.rest == "" || strings.HasPrefix(below+"/", p.rest+"/") // app/[slug] may stand for itself
-	if !isNamed && (!inputs.Match(p.rest, below, isDir) || p.skipsHidden(below)) {
+	if !isNamed && (!inputs.Match(p.rest, below, isDir) || SkipsHidden(p.rest, below)) {
 		return false
 	}
 	isSource := func(in *fileset.Input) bool { return in.IsSource(path.Join(p.declaredBase, below)) }
 	return isSource(p.input) || slices.ContainsFunc(p.others, isSource)
 }
 
-// skipsHidden reports whether name has a hidden element that only a leading wildcard of p matches. As in a shell, such a file is skipped.
-func (p inputPattern) skipsHidden(name string) bool {
+// SkipsHidden reports whether name has a hidden element that only a leading wildcard of pattern matches. As in a shell,
+// `inputs` skips such a file.
+func SkipsHidden(pattern, name string) bool {
 	for element := range strings.SplitSeq(name, "/") {
 		matchesExplicitly := func(part string) bool { return strings.IndexAny(part, "*?") != 0 && inputs.Match(part, element, false) }
-		if strings.HasPrefix(element, ".") && !slices.ContainsFunc(strings.Split(p.rest, "/"), matchesExplicitly) {
+		if strings.HasPrefix(element, ".") && !slices.ContainsFunc(strings.Split(pattern, "/"), matchesExplicitly) {
 			return true
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/settle-cm/settle/cmd/internal/checkout"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/fileset"
 	"github.com/settle-cm/settle/providers/inputs"
@@ -27,15 +28,10 @@ func listInputs(r *model.Resource) (list []*fileset.Input) {
 // matchesBelow reports whether p, as an item of `inputs`, matches the file with this path relative to p.Base. A plain path
 // matches its whole tree without .git. In a pattern, a wildcard at the start of a name does not match a hidden name.
 func matchesBelow(p fileset.Pattern, below string) bool {
-	names := strings.Split(below, "/")
 	if p.Rest == "" {
-		return !slices.Contains(names, ".git")
+		return !slices.Contains(strings.Split(below, "/"), ".git")
 	}
-	isLeftOut := func(name string) bool {
-		spellsDot := func(glob string) bool { return strings.IndexAny(glob, "*?") != 0 && inputs.Match(glob, name, false) }
-		return strings.HasPrefix(name, ".") && !slices.ContainsFunc(strings.Split(p.Rest, "/"), spellsDot)
-	}
-	return inputs.Match(p.Rest, below, false) && !slices.ContainsFunc(names, isLeftOut)
+	return inputs.Match(p.Rest, below, false) && !checkout.SkipsHidden(p.Rest, below)
 }
 
 // formatExclusion returns the quoted item that excludes an absolute path from the `inputs` of a command.
