@@ -43,14 +43,21 @@ func TestValuesAddedOneByOneCostLittle(t *testing.T) {
 	}
 }
 
-func TestListFieldSecrets(t *testing.T) {
-	got := redact.ListFieldSecrets([]string{
+func TestSecretFields(t *testing.T) {
+	secrets := []string{
 		`{"user": "ana", "password": "a", "private_key": "b", "private_key_id": "id", "token_uri": "url"}`,
 		`[{"clientSecret": "c", "auths": {"host": {"auth": "dXNlcjpwYXNz"}}, "auth": "basic", "token": {"type": "bearer"}}]`,
 		`{password: no JSON}`,
-	})
-	if want := []string{"a", "b", "c", "dXNlcjpwYXNz"}; !slices.Equal(got, want) {
-		t.Errorf("got %q, want %q", got, want)
+	}
+	fields := []string{"a", "b", "c", "dXNlcjpwYXNz"}
+	if got, want := redact.WithFields(secrets), slices.Concat(fields, secrets); !slices.Equal(got, want) {
+		t.Errorf("WithFields returns %q, want %q", got, want)
+	}
+	var added []string
+	s := redact.Set{OnAdd: func(values []string) { added = values }}
+	s.AddFields(secrets)
+	if !slices.Equal(added, fields) {
+		t.Errorf("AddFields adds %q, want %q", added, fields)
 	}
 }
 

@@ -11,9 +11,17 @@ import (
 // secretField matches the name of a JSON field that usually contains a secret, such as private_key or clientSecret.
 var secretField = model.Pattern(`(?i)(token|secret|pass(word|wd|phrase)|^pass|(api|account|access|secret|private)[-_]?key)s?$`)
 
-// ListFieldSecrets returns the strings under names such as `password` in those secrets that are JSON documents. A command
-// often prints such a field alone, or the document in another layout.
-func ListFieldSecrets(secrets []string) (values []string) {
+// WithFields returns the secret fields of the declared secrets, followed by the secrets themselves. It is for a caller that
+// builds its own redactor.
+func WithFields(secrets []string) []string { return append(listFields(secrets), secrets...) }
+
+// AddFields adds the secret fields of the declared secrets to s. It leaves out the secrets themselves, which have their
+// own redactor.
+func (s *Set) AddFields(secrets []string) { s.Add(listFields(secrets)...) }
+
+// listFields returns the strings under names such as `password` in those secrets that are JSON documents. A command often
+// prints such a field alone, or the document in another layout.
+func listFields(secrets []string) (values []string) {
 	for _, text := range secrets {
 		var document any
 		if strings.Contains(text, "{") && json.Unmarshal([]byte(strings.TrimPrefix(text, "\uFEFF")), &document) == nil {

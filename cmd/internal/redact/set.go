@@ -1,7 +1,7 @@
 // Package redact hides the secrets that a manifest does not declare. There are two kinds, and each has its own [Set]:
 //
 //   - Masks are values that a command declares while it runs, by printing ::add-mask::VALUE. They are hidden everywhere.
-//     See [Set.CollectMasks]. This set also has the [ListFieldSecrets] of the declared secrets.
+//     See [Set.CollectMasks]. This set also has the secret fields of declared JSON secrets; see [Set.AddFields].
 //   - Environment variables with a name such as NPM_TOKEN are probably secrets. Since that is a guess, they are hidden only
 //     in human-readable output and the history, and not in the JSON of the run. See [ListEnvironSecrets].
 //

@@ -13,7 +13,7 @@ func (r *run) saveHealthChecks() error {
 	}
 	store := r.l.Store
 	apply := health.Apply{
-		Manifest: r.scope.FindWhole(), Types: r.l.Types, Report: &r.l.Report, Secrets: append(redact.ListFieldSecrets(r.l.Secrets), r.l.Secrets...),
+		Manifest: r.scope.FindWhole(), Types: r.l.Types, Report: &r.l.Report, Secrets: redact.WithFields(r.l.Secrets),
 		IsWhole: r.Selection.SelectsAll() && r.isComplete(), IsHeld: undo.DecodeHolds(store.ReadHold()).ApplyToFullRuns(),
 	}
 	return r.state.locked.SaveQuestions(apply.Update(health.DecodeQuestions(store.ReadQuestions())).Encode())

@@ -11,7 +11,6 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/project/state"
-	"github.com/settle-cm/settle/cmd/internal/redact"
 	"github.com/settle-cm/settle/cmd/internal/run/backup"
 	"github.com/settle-cm/settle/cmd/internal/run/lockout"
 	"github.com/settle-cm/settle/cmd/internal/run/scope"
@@ -46,7 +45,7 @@ func (j *Request) RunUndo(ctx context.Context, l *scope.Project, show Progress, 
 	}
 	l.Report.Warnings = append(l.Report.Warnings, resources.LoadOwedUnits(r.World(), r.Mode == mode.Plan)...)
 	l.Loaded = l.WithSecrets(record.Secrets)
-	j.Masks.Add(redact.ListFieldSecrets(l.Secrets)...)
+	j.Masks.AddFields(l.Secrets)
 	noteLockOut := r.watchAccess(ctx)
 	opts := undo.Options{
 		RunID: l.Report.Run, State: l.Store,

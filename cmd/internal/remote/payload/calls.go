@@ -63,7 +63,7 @@ func (p *Payload) newCallServer(ctx context.Context, h *hosts.Host) *callServer 
 			s.grants = append(s.grants, grant{d, maxTraversals * selected[i].Tries})
 		}
 	}
-	s.on.Secrets = append(redact.ListFieldSecrets(s.on.Secrets), s.on.Secrets...)
+	s.on.Secrets = redact.WithFields(s.on.Secrets)
 	return s
 }
 

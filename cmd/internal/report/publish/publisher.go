@@ -101,7 +101,7 @@ func New(o Options) *Publisher {
 // before anything that may hold them is written. It also masks the secret fields of JSON values.
 func (p *Publisher) HideSecrets(values []string) {
 	p.pipeline.HideSecrets(values)
-	p.Masks.Add(redact.ListFieldSecrets(values)...)
+	p.Masks.AddFields(values)
 }
 
 // Wants reports whether one of the report files has a format.
