@@ -145,7 +145,7 @@ func TestReadmeIsShortAndBeginsWithCommands(t *testing.T) {
 		"\n## ": {"go run ./cmd/settle", "go test -vet=off ./..."},
 		"\n## Servers": {
 			"creates:", "refreshonly:", "subscribe:", "returns:", "cwd:", "path:", "environment:",
-			"provider: posix", "provider: shell", "$ settle plan", "uses: settle-cm/settle", "provision:", "--ask-helpers",
+			"provider: posix", "provider: shell", "$ settle plan", "$ settle task", "uses: settle-cm/settle", "provision:", "--ask-helpers",
 		},
 	} {
 		beginning, _, _ := strings.Cut(text, end)
