@@ -152,7 +152,7 @@ var usedAction = regexp.MustCompile(`uses: ([\w-]+/[\w-]+)[\w/-]*@([\w.]+)`)
 
 func TestOtherActionsArePinnedByHash(t *testing.T) {
 	text := readFile(t, top, "action.yml") + readFile(t, top, "README.md")
-	for _, page := range pages(t) {
+	for _, page := range readPagesAndPipelines(t) {
 		text += page
 	}
 	for _, used := range usedAction.FindAllStringSubmatch(text, -1) {
@@ -167,7 +167,7 @@ func TestPagesGiveTheActionOnlyItsInputs(t *testing.T) {
 	inputs := readAction(t).Inputs
 	withOfAction := regexp.MustCompile(`uses: settle-cm/settle@.*\n +(with: \{.*)`)
 	found := 0
-	for name, text := range pages(t) {
+	for name, text := range readPagesAndPipelines(t) {
 		for _, with := range withOfAction.FindAllStringSubmatch(text, -1) {
 			found++
 			var step workflowStep

@@ -64,16 +64,7 @@ func completeWorkflow(text string) string {
 
 // chooseWorkflowTest returns the test for a block of the manual.
 func chooseWorkflowTest(text string) func(*testing.T, *project, string) {
-	switch {
-	case strings.HasPrefix(text, "# .github/workflows/settle.yml\n") && strings.Contains(text, "\n  fork:"):
-		return testSelfHostedWorkflow
-	case strings.HasPrefix(text, "# .github/workflows/hosts.yml\n"):
-		return testHostsWorkflow
-	case strings.HasPrefix(text, "# .github/workflows/approved.yml\n"):
-		return testApprovalWorkflow
-	case strings.HasPrefix(text, "# .github/workflows/release.yml\n"):
-		return testReleaseWorkflow
-	case strings.Contains(text, "actions/cache/restore@"):
+	if strings.Contains(text, "actions/cache/restore@") {
 		return testCacheWithoutAction
 	}
 	return testPushApplies

@@ -17,7 +17,7 @@ test:
 
 const shopProgram = "#!/bin/sh\nexec python3 -m http.server --bind 127.0.0.1 $PORT\n"
 
-// testReleaseWorkflow runs the workflow of artifacts.md with the manifests of that page. The runner is both hosts,
+// testReleaseWorkflow runs the example release.yml with the manifests of artifacts.md. The runner is both hosts,
 // so production needs no change if it gets the file that staging has got.
 func testReleaseWorkflow(t *testing.T, p *project, workflow string) {
 	t.Helper()

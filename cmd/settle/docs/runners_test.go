@@ -15,7 +15,26 @@ import (
 
 var runners = flag.String("runners", "", "run the manual's pipelines with act, gitlab-ci-local and node from the bin folder of this directory")
 
-// The pipelines of the manual run as the pages show them, under act and gitlab-ci-local.
+// exampleTests has the test for each file in pipelineExamples that does more than apply on a push.
+var exampleTests = map[string]func(*testing.T, *project, string){
+	"approved.yml":    testApprovalWorkflow,
+	"gitlab.yml":      testGitLab,
+	"hosts.yml":       testHostsWorkflow,
+	"release.yml":     testReleaseWorkflow,
+	"self-hosted.yml": testSelfHostedWorkflow,
+}
+
+// A renamed example would otherwise get only testPushApplies.
+func TestEachPipelineTestHasItsExample(t *testing.T) {
+	examples := readPipelines(t)
+	for name := range exampleTests {
+		if _, exists := examples[pipelineExamples+"/"+name]; !exists {
+			t.Errorf("%s lacks %s", pipelineExamples, name)
+		}
+	}
+}
+
+// The pipelines of the manual run as the pages and the example files have them, under act and gitlab-ci-local.
 // Each subtest has a machine of its own, and each job a new checkout path.
 func TestPipelinesUnderRunners(t *testing.T) {
 	if *runners == "" {
@@ -27,29 +46,30 @@ func TestPipelinesUnderRunners(t *testing.T) {
 			test(t, startProject(t))
 		})
 	}
-	var gitlab string
 	for page, text := range pages(t) {
 		blocks, err := parsePage(text)
 		if err != nil {
 			t.Fatalf("%s: %v", page, err)
 		}
 		for _, b := range blocks {
-			_, isSyntaxOnly := b.mark("syntax only")
-			switch {
-			case usedAction.MatchString(b.text):
+			if usedAction.MatchString(b.text) {
 				run(fmt.Sprintf("%s:%d", filepath.Base(page), b.line), func(t *testing.T, p *project) {
 					t.Helper()
 					chooseWorkflowTest(b.text)(t, p, completeWorkflow(b.text))
 				})
-			case isSyntaxOnly && strings.Contains(b.text, "\n  script:"): // the blocks are parts of one file
-				gitlab += b.text
 			}
 		}
 	}
-	run("gitlab", func(t *testing.T, p *project) {
-		t.Helper()
-		testGitLab(t, p, gitlab)
-	})
+	for name, text := range readPipelines(t) {
+		test, hasTest := exampleTests[filepath.Base(name)]
+		if !hasTest {
+			test = testPushApplies
+		}
+		run(filepath.Base(name), func(t *testing.T, p *project) {
+			t.Helper()
+			test(t, p, text)
+		})
+	}
 	for name, test := range actionTests {
 		run("action/"+name, test)
 	}

@@ -52,7 +52,7 @@ func must[T any](value T, err error) T {
 	return value
 }
 
-// enrollment is a machine with the examples for several servers from provision.md.
+// enrollment is a machine with the examples for several servers from server-provision.md.
 type enrollment struct {
 	box
 	issuer ed25519.PrivateKey
@@ -110,10 +110,14 @@ func TestEnrolling(t *testing.T) {
 	}
 }
 
-// writePage makes the directories and files of the page, and returns its applies.
+// savedHelper matches the sentence that links to an example helper, with the link's target and the path of the copy.
+var savedHelper = regexp.MustCompile("Save the helper \\[\\S+\\]\\((\\S+)\\) as `(\\S+)`")
+
+// writePage makes the directories and files of the page, copies the helpers that it links to, and returns its applies.
 func (e *enrollment) writePage(t *testing.T) (applies []string) {
 	t.Helper()
-	_, page, _ := strings.Cut(string(must(os.ReadFile("../docs/provision.md"))), "\n## Several servers\n")
+	_, page, _ := strings.Cut(string(must(os.ReadFile("../docs/servers/server-provision.md"))), "\n## Several servers\n")
+	page, _, _ = strings.Cut(page, "\n## ")
 	for _, block := range regexp.MustCompile("(?s)(?:<!-- file: (\\S+) -->\n)?```\\w+\n(.*?)```").FindAllStringSubmatch(page, -1) {
 		switch {
 		case block[1] != "":
@@ -123,6 +127,14 @@ func (e *enrollment) writePage(t *testing.T) (applies []string) {
 		default:
 			e.expect(t, block[2], 0)
 		}
+	}
+	helpers := savedHelper.FindAllStringSubmatch(page, -1)
+	if len(helpers) != 2 || len(applies) != 2 {
+		t.Fatalf("the page has %d helpers and %d applies, want two of each", len(helpers), len(applies))
+	}
+	for _, helper := range helpers {
+		text := must(os.ReadFile("../docs/servers/" + helper[1]))
+		e.expect(t, "cat >"+helper[2]+" <<'END'\n"+string(text)+"END", 0)
 	}
 	return applies
 }
