@@ -7,11 +7,11 @@ import (
 	"testing"
 )
 
-func TestTheTimerIsAsTheInstallPageSays(t *testing.T) {
+func TestTheTimerIsAsItsPageSays(t *testing.T) {
 	timer := readFile(t, top, ".packaging/settle.timer")
 	for _, setting := range []string{"OnBootSec=", "OnCalendar=*:00/30\n", "RandomizedDelaySec=10min\n", "FixedRandomDelay=true\n"} {
 		if !strings.Contains(timer, "\n"+setting) {
-			t.Errorf("the timer lacks %q: correct install.md", setting)
+			t.Errorf("the timer lacks %q: correct servers/unattended.md", setting)
 		}
 	}
 }
