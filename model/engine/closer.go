@@ -141,10 +141,8 @@ func (w *walk) passFailureOn(n int, o *model.Result) {
 		return
 	}
 	if cause, ok := w.blocked(n); ok {
-		if root := w.nodes[cause].root; root >= 0 {
-			cause = root
-		}
-		w.nodes[n].root, o.PassesOn = cause, w.results[cause].ID
+		root := w.findRoot(cause)
+		w.nodes[n].root, o.PassesOn = root, w.results[root].ID
 	}
 }
 

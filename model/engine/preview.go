@@ -73,8 +73,8 @@ func lookBehindGuards(ctx context.Context, t *Task, o *model.Result, d *model.De
 		}
 		return
 	}
-	bare, r := *t, *t.Resource
-	r.Spec, bare.Resource = guarded.Unguarded(), &r
+	bare := *t
+	bare.Resource = withSpec(t.Resource, guarded.Unguarded())
 	behind, inner, err := check(ctx, &bare)
 	switch {
 	case err != nil || len(inner.Unread) > 0: // the guard may exist to prevent exactly this error

@@ -18,12 +18,17 @@ func (w *walk) blocked(n int) (cause int, ok bool) {
 	return w.findFailedCreator(n)
 }
 
+// findRoot returns the resource whose failure has reached resource n, or n if it has failed itself.
+func (w *walk) findRoot(n int) int {
+	if root := w.nodes[n].root; root >= 0 {
+		return root
+	}
+	return n
+}
+
 func (w *walk) skip(n, cause int) {
 	w.inherit(n) // for the next owner of its objects
-	root := cause
-	if w.nodes[cause].root >= 0 {
-		root = w.nodes[cause].root
-	}
+	root := w.findRoot(cause)
 	w.nodes[n].root = root
 	o := w.results[n]
 	o.Status = model.Skipped

@@ -139,13 +139,10 @@ func (i *inputs) readPath(text string, in *fileset.Input) model.ReadPath {
 // absolute returns the absolute path, "" when it depends on the home directory of a user
 // that may not exist yet.
 func (i *inputs) absolute(path string) string {
-	switch {
-	case filepath.IsAbs(path):
-		return filepath.Clean(path)
-	case i.cwd == "":
+	if i.cwd == "" && !filepath.IsAbs(path) {
 		return ""
 	}
-	return filepath.Join(i.cwd, path)
+	return joinDir(i.cwd, path)
 }
 
 // declared holds the parts of the declaration that make the command run again when they change.

@@ -10,6 +10,9 @@ import (
 // FailIfClosed fails each fact in ids that is inside a closed pair of m, and reports whether there was any. done has the
 // results so far.
 func (f *Facts) FailIfClosed(m *model.Manifest, ids []string, done map[string]model.Result) (hasFailed bool) {
+	if !slices.ContainsFunc(f.Unread, func(fact model.Fact) bool { return fact.FollowsOpener }) {
+		return false
+	}
 	users := m.MapFactUsers()
 	for _, fact := range f.Unread {
 		if !fact.FollowsOpener || !slices.Contains(ids, fact.ID) || users[fact.ID] == nil || !f.isReadable(fact) {

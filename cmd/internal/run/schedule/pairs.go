@@ -60,6 +60,9 @@ func (s *Schedule) listBlockingFacts(n int) []string {
 
 // keepFactDependencies cancels the postponement of the resources that the facts in s.pairFacts[n] require.
 func (s *Schedule) keepFactDependencies(n int) {
+	if len(s.pairFacts[n]) == 0 {
+		return
+	}
 	required := map[string]bool{}
 	for _, fact := range s.Input.Unread {
 		for _, id := range fact.After {
