@@ -41,19 +41,21 @@ func TestManifestFields(t *testing.T) {
 	first, third := m.Resources[0], m.Resources[2]
 	first.Spec, first.Objects, third.Spec, third.Objects = nil, nil, nil, nil
 	first.Footprint.Creates, third.Footprint.Creates = nil, nil
+	first.Footprint.CheckAhead, third.Footprint.CheckAhead = nil, nil
 	first.Digests, third.Digests = model.ResourceDigests{}, model.ResourceDigests{}
 	if diff := cmp.Diff(model.Resource{
 		Ref: model.Ref{Type: "exec", Name: "first"}, Pos: model.Pos{File: "every-key.yaml", Line: 13, Column: 9},
 		Alias: "one", Description: "several\nlines\n", Tags: []string{"a", "b"},
 		Tries: 3, TrySleep: 90 * time.Second, Sensitive: true, IgnoreFailure: true, Subscribers: []string{"exec#third"},
-		Footprint: model.Footprint{Uses: []string{"/tmp", "/bin/echo"}},
+		Footprint: model.Footprint{Uses: []string{"/tmp", "/bin/echo"}, MayLeavePartialOutput: true},
 	}, first); diff != "" {
 		t.Errorf("-want +got:\n%s", diff)
 	}
 	if diff := cmp.Diff(model.Resource{
 		Ref: model.Ref{Type: "exec", Name: "third"}, Pos: model.Pos{File: "every-key.yaml", Line: 38, Column: 9},
 		Tags: []string{"all"}, OnRefresh: model.RefreshChecks, Tries: 1, TrySleep: time.Second,
-		Upstream: []model.Edge{{On: 0, Refresh: true, By: model.BySubscribe}}, Footprint: model.Footprint{Uses: []string{"/tmp", "/a", "/b"}},
+		Upstream:  []model.Edge{{On: 0, Refresh: true, By: model.BySubscribe}},
+		Footprint: model.Footprint{Uses: []string{"/tmp", "/a", "/b"}, MayLeavePartialOutput: true},
 	}, third); diff != "" {
 		t.Errorf("-want +got:\n%s", diff)
 	}

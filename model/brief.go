@@ -37,12 +37,17 @@ type Brief struct {
 	Error  string `json:"error,omitempty"`  // the Check error; "" if it only lacks a program, or an object that they create
 }
 
-// Surroundings are the `cwd`, `user` and `environment` of a command as the manifest declares them. A field is "" if its
-// property is not set.
+// Surroundings are the properties that decide how a command runs, such as `cwd`, formatted for a plan. A field is "" if the
+// manifest does not set its property.
 type Surroundings struct {
 	Cwd       string `json:"cwd,omitempty"`
 	User      string `json:"user,omitempty"`
 	Variables string `json:"variables,omitempty"` // only the names, separated by commas, because a value may be a secret
+	Group     string `json:"group,omitempty"`
+	Shell     string `json:"shell,omitempty"` // the words, separated by spaces; not quoted, so that redaction finds a secret in them
+	Path      string `json:"path,omitempty"`  // the directories, separated by colons
+	Umask     string `json:"umask,omitempty"`
+	StdinSize string `json:"stdin_size,omitempty"` // such as "12 bytes"; never the content
 
 	IsInteractive bool `json:"interactive,omitempty"` // the command has `interactive: true`
 }

@@ -20,6 +20,9 @@ type Footprint struct {
 
 	IsGroup   bool // the resource is an exec with `command: []`, which only requires other resources
 	SkipsUndo bool // the resource is a command with `undo: skip`
+	// MayLeavePartialOutput is set if a failed attempt may leave an incomplete file that satisfies the resource's guards. The
+	// engine then adds a note when a guard skips the next attempt.
+	MayLeavePartialOutput bool
 
 	// These describe the path that the resource manages.
 	Directory bool // it must be a directory
@@ -57,6 +60,10 @@ type Footprint struct {
 	// Advise is like Review, but may run programs, and its findings are always notes. An apply calls it only after changing
 	// a resource that has this function. It may be nil.
 	Advise func(ctx context.Context, ahead *Foresight) []string
+	// CheckAhead calls spec.Check before the resource's turn, so that the opener of a CommandPair runs only if there is work.
+	// spec is the resource's Spec without the guards that wrap it. CheckAhead must run nothing that may need the open pair.
+	// isAlways means that the resource has work in every run. If CheckAhead is nil, the resource always counts as having work.
+	CheckAhead func(ctx context.Context, spec Spec, ask Ask) (d Decision, isAlways bool, err error)
 }
 
 // Prospects are the parts of a Decision that only pruning reads.

@@ -2,6 +2,7 @@ package model
 
 import (
 	"slices"
+	"strings"
 )
 
 // ChangedOutside is the cause in a reason when a resource is not as settle left it.
@@ -113,12 +114,22 @@ func NewResourceReport(r *Resource, result *Result, redact func(string) string) 
 	if redact != nil {
 		report.Redact(redact)
 	}
+	report.hideStdinSize()
 	return report
+}
+
+// hideStdinSize replaces the size of `stdin` if the resource uses a secret value, because it may be the length of that secret.
+func (r *ResourceReport) hideStdinSize() {
+	isSecret := func(v ValueUse) bool { return strings.Contains(v.Value, redacted) }
+	if size := &r.Brief.Surroundings.StdinSize; *size != "" && slices.ContainsFunc(r.Values, isSecret) {
+		*size = redacted
+	}
 }
 
 // redactAll replaces the texts of a sensitive resource.
 func (r *ResourceReport) redactAll() {
-	for _, text := range []*string{&r.Command, &r.Output, &r.Diff, &r.Brief.Diff} {
+	s := &r.Brief.Surroundings
+	for _, text := range []*string{&r.Command, &r.Output, &r.Diff, &r.Brief.Diff, &s.Shell, &s.StdinSize} {
 		if *text != "" {
 			*text = redacted
 		}

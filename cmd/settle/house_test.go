@@ -13,6 +13,9 @@ import (
 	"testing"
 
 	"github.com/alecthomas/kong"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/resources"
 )
 
 const (
@@ -264,6 +267,37 @@ func TestEveryResourceTypeIsInTheTable(t *testing.T) {
 			t.Errorf("resources/%s is not in resources.go", folder.Name())
 		}
 	}
+}
+
+// The engine treats all types alike. A type that needs another rule sets a field of model.Footprint in its decoder.
+func TestTheEngineNamesNoType(t *testing.T) {
+	table := resources.NewTable(resources.World{})
+	names, err := fs.Glob(table.Library, "*")
+	if err != nil || len(names) == 0 {
+		t.Fatalf("the library has the types %q: %v", names, err)
+	}
+	for _, typ := range table.Types {
+		names = append(names, typ.Name)
+	}
+	names = append(names, model.FactType)
+	walkCode(t, filepath.Join(top, "model", "engine"), func(file string, code *ast.File) {
+		ast.Inspect(code, func(n ast.Node) bool {
+			var name string
+			switch n := n.(type) {
+			case *ast.ImportSpec:
+				return false
+			case *ast.BasicLit:
+				text, _ := strconv.Unquote(n.Value) // "" for a number
+				name, _, _ = strings.Cut(text, "#")
+			case *ast.Ident:
+				name = map[string]string{"FactType": model.FactType}[n.Name]
+			}
+			if slices.Contains(names, name) {
+				t.Errorf("%s names the type %s: add a field to model.Footprint, and set it in the decoder of that type", file, name)
+			}
+			return true
+		})
+	})
 }
 
 // The reference page lists every command and flag of the grammar.

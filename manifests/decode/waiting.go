@@ -105,9 +105,14 @@ func describeCommand(body *model.Body, r *resource, about model.About, w *model.
 	if body.Type != "exec" {
 		return
 	}
-	shown := map[string]*string{"cwd": &w.Surroundings.Cwd, "user": &w.Surroundings.User, "environment": &w.Surroundings.Variables}
+	s := &w.Surroundings
+	shown := map[string]*string{
+		"cwd": &s.Cwd, "user": &s.User, "group": &s.Group, "shell": &s.Shell, "path": &s.Path, "umask": &s.Umask,
+		"environment": &s.Variables, "stdin": &s.StdinSize,
+	}
 	for property, text := range shown {
-		if r.wrong[property] {
+		mayBeHidden := r.wrong["sensitive"] && (property == "shell" || property == "stdin")
+		if r.wrong[property] || mayBeHidden && *text != "" {
 			*text = "(depends on a fact)"
 		}
 	}
@@ -122,7 +127,8 @@ func describeCommand(body *model.Body, r *resource, about model.About, w *model.
 func keepCertainObjects(body *model.Body, r *resource, w *model.Waiting) {
 	decidesObject := func(c model.Claim) bool { return c.Role != model.RoleNeeds && r.wrong[cmp.Or(c.Property, c.Kind)] }
 	if w.Decides || r.isUnnamed || r.wrong["ensure"] || r.wrong["path"] || slices.ContainsFunc(body.Objects, decidesObject) {
-		*body = model.Body{Ref: body.Ref, Pos: body.Pos, Base: body.Base, Values: body.Values, Secrets: body.Secrets}
+		kept := model.Footprint{MayLeavePartialOutput: body.Footprint.MayLeavePartialOutput}
+		*body = model.Body{Ref: body.Ref, Pos: body.Pos, Base: body.Base, Values: body.Values, Secrets: body.Secrets, Footprint: kept}
 	}
 	if at := slices.IndexFunc(body.Objects, func(c model.Claim) bool { return c.Kind == model.ObjectPath && c.IsExclusive() }); at >= 0 {
 		w.Path = body.Objects[at].Name

@@ -11,9 +11,6 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// predictableTypes are the types whose Check an opener may call early. Any other type counts as having work.
-var predictableTypes = []string{"exec", "file", "service"}
-
 // opening is the Spec of an opener during a walk. It acts only if one of its steps may have work.
 type opening struct {
 	model.Spec
@@ -83,7 +80,10 @@ func (s *step) isIdlePairCommand() bool {
 
 // listNeededFacts returns the ids of the unread facts inside p that have a user which can still run.
 func (w *walk) listNeededFacts(p *pair, steps []step) []string {
-	isSkipped := map[int]bool{}
+	if len(p.Facts) == 0 {
+		return nil
+	}
+	isSkipped := map[int]bool{} // unlike in listSteps, an owed closer does not count as skipped
 	for i := range steps {
 		isSkipped[steps[i].Index] = steps[i].isSkipped
 	}
@@ -108,14 +108,12 @@ func (w *walk) cannotRun(t *Task, isSkipped map[int]bool) bool {
 	return waiting != nil && waiting.Err != nil || w.opts.Skips != nil && w.opts.Skips(t)
 }
 
-// taskAhead returns the task for checking resource n before its turn. It skips guards, because they may need what the
-// opener opens.
+// taskAhead returns the task for checking resource n before its turn.
 func (w *walk) taskAhead(n int) Task {
 	r := &w.m.Resources[n]
 	ask := model.Ask{
 		ID: w.results[n].ID, Owed: w.plan.Memory.OwedTo(r), Unfinished: w.recallUnfinished(n), LastState: w.recallLastState(n),
-		IsAside:    true,
-		SkipGuards: w.opts.SkipGuards || r.Type != "service", // a service would not read its state
+		IsAside: true, SkipGuards: w.opts.SkipGuards,
 	}
 	for _, e := range r.Upstream {
 		on := &w.results[e.On]
@@ -211,21 +209,21 @@ func (o *opening) findWork(ctx context.Context, isPlan bool) (work insideWork) {
 
 // predict returns a decision whose Act is set if the step may have work. isAlways is set if that holds in every run.
 func (s *step) predict(ctx context.Context) (d model.Decision, isAlways bool) {
-	r, isRefreshed := s.Resource, s.Ask.Refresh == model.Yes
+	r := s.Resource
 	switch {
 	case r.Off != "":
 		return d, false
 	case r.Removal, lacksFact(r):
 		return model.Decision{Act: true}, false
 	case r.Pair != nil: // an inner pair has work only through its own steps
-		return model.Decision{Act: isRefreshed}, false
-	case !slices.Contains(predictableTypes, r.Type), r.Footprint.Purge != nil:
+		return model.Decision{Act: s.Ask.Refresh == model.Yes}, false
+	case r.Footprint.CheckAhead == nil, r.Footprint.Purge != nil:
 		return model.Decision{Act: true}, true
 	}
-	d, err := withoutGuards(r.Spec).Check(ctx, s.Ask)
-	if err != nil { // the opener may provide what is missing
+	d, isAlways, err := r.Footprint.CheckAhead(ctx, withoutGuards(r.Spec), s.Ask) // guards may need what the opener opens
+	if err != nil {                                                               // the opener may provide what is missing
 		return model.Decision{Act: true}, false
 	}
 	d.Act = d.Act || len(d.Unread) > 0
-	return d, r.Type == "exec" && len(d.Read) == 0 && !isRefreshed && s.Ask.Unfinished == ""
+	return d, isAlways
 }

@@ -14,7 +14,7 @@ import (
 // note of noteSkippedRetry only until its subscribers have run.
 func (w *walk) findFailedAttempt(n int) string {
 	memory, r := &w.plan.Memory, &w.m.Resources[n]
-	if len(memory.FailedIn) == 0 || r.Type != "exec" {
+	if len(memory.FailedIn) == 0 || !r.Footprint.MayLeavePartialOutput {
 		return ""
 	}
 	run := cmp.Or(memory.FailedIn[r.ID()], memory.FailedIn[r.AliasID()])

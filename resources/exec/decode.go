@@ -32,6 +32,7 @@ func Type(opts Options) model.Type {
 // decode turns the properties of one resource into an exec. It records every
 // problem in the body.
 func (w *world) decode(b *model.Body) model.Spec {
+	b.Footprint.CheckAhead, b.Footprint.MayLeavePartialOutput = checkAhead, true
 	if isGroup(b) {
 		return decodeGroup(b)
 	}
@@ -175,7 +176,13 @@ func (c *command) decodeSurroundings(b *model.Body) {
 		c.env = append(c.env, pair{p.Key, p.Value.Text})
 		names = append(names, p.Key)
 	}
-	c.surroundings = model.Surroundings{Cwd: b.Text("cwd"), User: c.user, Variables: strings.Join(names, ", ")}
+	c.surroundings = model.Surroundings{
+		Cwd: b.Text("cwd"), User: c.user, Group: c.group, Variables: strings.Join(names, ", "),
+		Shell: strings.Join(b.Texts("shell"), " "), Path: strings.Join(b.Texts("path"), ":"), Umask: b.Text("umask"),
+	}
+	if b.Has("stdin") {
+		c.surroundings.StdinSize = model.CountNoun(len(c.stdin), "byte")
+	}
 	for _, v := range b.Each("path") {
 		dirs := []string{v.Text}
 		if b.Values["path"].Shape == model.Scalar {

@@ -35,19 +35,35 @@ func withoutSearchPath(text string) string {
 	return searchPath().ReplaceAllString(text, " not found in PATH")
 }
 
-// describeSurroundings returns one escaped line with the declared directory, user and variable names of a command, or "".
-func describeSurroundings(o *model.ResourceReport) string {
-	var phrases []string
-	s := o.Brief.Surroundings
-	for _, field := range []struct{ name, value string }{{"cwd", s.Cwd}, {"user", s.User}, {"environment", s.Variables}} {
-		if field.value != "" {
-			phrases = append(phrases, field.name+": "+field.value)
+// listSurroundings returns the declared properties in s with their escaped values, except `interactive`.
+func listSurroundings(s model.Surroundings) (declared []fact) {
+	for _, f := range []fact{
+		{"cwd", s.Cwd},
+		{"user", s.User},
+		{"group", s.Group},
+		{"shell", s.Shell},
+		{"path", s.Path},
+		{"umask", s.Umask},
+		{"environment", s.Variables},
+		{"stdin", s.StdinSize},
+	} {
+		if f.Text != "" {
+			declared = append(declared, fact{f.Label, escape.Text(f.Text)})
 		}
 	}
-	if s.IsInteractive {
+	return declared
+}
+
+// describeSurroundings returns one escaped line that says how a command runs, such as "cwd: app; user: deploy", or "".
+func describeSurroundings(o *model.ResourceReport) string {
+	var phrases []string
+	for _, f := range listSurroundings(o.Brief.Surroundings) {
+		phrases = append(phrases, f.Label+": "+f.Text)
+	}
+	if o.Brief.Surroundings.IsInteractive {
 		phrases = append(phrases, "interactive: true")
 	}
-	return escape.Text(strings.Join(phrases, phraseEnd))
+	return strings.Join(phrases, phraseEnd)
 }
 
 // describeInitial is like model.DescribeInitial, but names only the outermost new parent directory of a file.

@@ -126,8 +126,9 @@ func newPageResource(o *model.ResourceReport) pageResource {
 	for _, g := range o.Guards {
 		x.Guards = append(x.Guards, guardText(g))
 	}
-	x.Values, x.Facts = valueLines(o), []fact{{"action", escape.Text(possibleAction(o))}, {"cwd", escape.Text(o.Cwd)}}
-	x.Facts = append(x.Facts, fact{"user", escape.Text(o.Brief.Surroundings.User)}, fact{"environment", escape.Text(o.Brief.Surroundings.Variables)})
+	surroundings := o.Brief.Surroundings
+	surroundings.Cwd = o.Cwd // absolute, and also set if it is not declared
+	x.Values, x.Facts = valueLines(o), append([]fact{{"action", escape.Text(possibleAction(o))}}, listSurroundings(surroundings)...)
 	if o.Diff != "" { // it shows what the item of a loop has become
 		x.Values = slices.DeleteFunc(x.Values, func(line string) bool { return strings.HasPrefix(line, "${each.") })
 	}
