@@ -205,10 +205,15 @@ func (r keyReader) checkFormerName(k keys) {
 }
 
 // checkSecrets refuses NAME=VALUE: the value of a secret must not be written down.
+// An expression such as ${env.TOKEN} gets a note, because releases have accepted it.
 func (r keyReader) checkSecrets(k keys) {
 	for _, v := range k.secrets() {
+		s := entry.Subject{Property: "secrets"}
+		if strings.HasPrefix(v.Text, "$") && !strings.Contains(v.Text, "=") {
+			r.sink.Note(s.Problem(v.Pos, fmt.Sprintf("%q is not evaluated, so it hides nothing", v.Text),
+				"write the bare name of the environment variable, or declare a variable with secret: true"))
+		}
 		if strings.Contains(v.Text, "=") {
-			s := entry.Subject{Property: "secrets"}
 			r.sink.Refuse(s.Problem(v.Pos, fmt.Sprintf("%q is no name of a variable", v.Text), "write the name only: the value comes from the environment"))
 		}
 	}
