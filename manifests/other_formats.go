@@ -11,15 +11,15 @@ import (
 	"github.com/settle-cm/settle/model/shelltext"
 )
 
-// seeMigrating is the suggestion for a file of another tool.
-const seeMigrating = `for the same as a manifest of settle, see settle help migrating`
+// seeTopic begins the suggestion for a file of another tool.
+const seeTopic = `for the same as a manifest of settle, see settle help `
 
 // refuseOtherFormat refuses a file of another format with one problem, in place of one for
 // each of its keys. It returns false for a file that may be a manifest.
 func (r keyReader) refuseOtherFormat(n *yaml.Node) bool {
 	if n.Kind == yaml.SequenceNode {
 		if isPlaybook(n) {
-			r.file.Refuse(r.sink, n, "this looks like an Ansible playbook, not a manifest", seeMigrating)
+			r.file.Refuse(r.sink, n, "this looks like an Ansible playbook, not a manifest", seeTopic+"server-migrating")
 			return true
 		}
 		return false
@@ -33,7 +33,7 @@ func (r keyReader) refuseOtherFormat(n *yaml.Node) bool {
 	case schema != nil && strings.HasPrefix(schema.Value, "settle."):
 		r.file.Refuse(r.sink, schema, fmt.Sprintf("this is output of settle (%s), not a manifest", schema.Value), "name the manifest")
 	case hasKeys(n, "version", "tasks"):
-		r.file.Refuse(r.sink, n, "this looks like a Taskfile, not a manifest", seeMigrating)
+		r.file.Refuse(r.sink, n, "this looks like a Taskfile, not a manifest", seeTopic+"migrating")
 	default:
 		return false
 	}

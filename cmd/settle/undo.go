@@ -45,7 +45,7 @@ type undoCommand struct {
 func (*undoCommand) Help() string {
 	return `Rolls back the newest run that has changed something and is not undone yet. Repeat it to roll back the run before. It shows its plan and asks for confirmation. It needs only the name of the manifest, so it works when that file is broken.
 
-Runs are recorded with edition: 3, or with undo: manual in the manifest. Afterwards, the undone changes are held: apply skips them until you correct the manifest. apply --again would repeat them. Any related edit counts as the correction, so roll back a release with --sticky, and apply its fix with --again.
+Runs are recorded with edition: 3, or with undo: manual in the manifest. Afterwards, the undone changes are held: apply skips them until you correct the manifest. apply --again would repeat them. An edit of a held command line or of a related file counts as the correction, so roll back a release with --sticky, and apply its fix with --again.
 
 Examples:
 

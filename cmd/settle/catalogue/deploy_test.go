@@ -3,7 +3,6 @@
 package catalogue_test
 
 import (
-	"os"
 	"strings"
 	"testing"
 )
@@ -11,11 +10,7 @@ import (
 // readExample returns the first block of YAML after a text of a page.
 func readExample(t *testing.T, name, after string) string {
 	t.Helper()
-	page, err := os.ReadFile("../docs/" + name)
-	if err != nil {
-		t.Fatal(err)
-	}
-	_, rest, _ := strings.Cut(string(page), after)
+	_, rest, _ := strings.Cut(readGuide(t, name), after)
 	_, rest, _ = strings.Cut(rest, "```yaml\n")
 	block, _, isThere := strings.Cut(rest, "```")
 	if !isThere {

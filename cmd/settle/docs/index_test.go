@@ -171,8 +171,12 @@ func TestGuidesAreShort(t *testing.T) {
 		{serverIndex, "Organise a site", 1600}, {serverIndex, "Run it", 1600},
 	} {
 		for _, name := range listPart(t, part.index, part.heading) {
-			if n := countWords(readFile(t, top, name)); n > part.most {
-				t.Errorf("%s has %d words, and may have %d: move its exceptions to the reference", name, n, part.most)
+			most := part.most
+			if path.Base(name) == "builds.md" {
+				most = 2200 // it is also the reference of inputs and generates
+			}
+			if n := countWords(readFile(t, top, name)); n > most {
+				t.Errorf("%s has %d words, and may have %d: move its exceptions to the reference", name, n, most)
 			}
 		}
 	}

@@ -64,10 +64,25 @@ func completeWorkflow(text string) string {
 
 // chooseWorkflowTest returns the test for a block of the manual.
 func chooseWorkflowTest(text string) func(*testing.T, *project, string) {
-	if strings.Contains(text, "actions/cache/restore@") {
+	switch {
+	case strings.Contains(text, "actions/cache/restore@"):
 		return testCacheWithoutAction
+	case strings.Contains(text, "run: settle task"):
+		return testTaskWorkflow
 	}
 	return testPushApplies
+}
+
+// testTaskWorkflow runs the workflow of tasks.md with the manifest of that page.
+func testTaskWorkflow(t *testing.T, p *project, workflow string) {
+	t.Helper()
+	p.commit("settle.yaml", findBlock(t, "tasks.md", "name: website").text)
+	p.commit("pages/home.txt", "Hello, TODO\n")
+	p.act(workflow, push).mustFail("exec#lint failed")
+	p.commit("pages/home.txt", "Hello\n")
+	if r := p.act(workflow, push).mustPass(); !strings.Contains(r.log, "exec#test | Hello") {
+		t.Errorf("the log lacks the output of exec#test:\n%s", r.log)
+	}
 }
 
 // testPushApplies is the test for each workflow that has no test of its own.
