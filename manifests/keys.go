@@ -205,16 +205,19 @@ func (r keyReader) checkFormerName(k keys) {
 }
 
 // checkSecrets refuses NAME=VALUE: the value of a secret must not be written down.
-// An expression such as ${env.TOKEN} gets a note, because releases have accepted it.
+// It adds a note for $NAME and ${env.NAME}, which hide nothing. Messages quote the expression, because its value is the secret.
 func (r keyReader) checkSecrets(k keys) {
+	s := entry.Subject{Property: "secrets"}
 	for _, v := range k.secrets() {
-		s := entry.Subject{Property: "secrets"}
-		if strings.HasPrefix(v.Text, "$") && !strings.Contains(v.Text, "=") {
-			r.sink.Note(s.Problem(v.Pos, fmt.Sprintf("%q is not evaluated, so it hides nothing", v.Text),
-				"write the bare name of the environment variable, or declare a variable with secret: true"))
+		written := v.Text
+		if p := v.Placeholders; p != nil && p.Template == model.PlaceholderByte && len(p.Expressions) == 1 {
+			written = p.Expressions[0]
 		}
-		if strings.Contains(v.Text, "=") {
-			r.sink.Refuse(s.Problem(v.Pos, fmt.Sprintf("%q is no name of a variable", v.Text), "write the name only: the value comes from the environment"))
+		switch {
+		case strings.Contains(v.Text, "="):
+			r.sink.Refuse(s.Problem(v.Pos, fmt.Sprintf("%q is no name of a variable", written), "write the name only: the value comes from the environment"))
+		case strings.HasPrefix(written, "${env."), strings.HasPrefix(written, "$") && !strings.HasPrefix(written, "${"):
+			r.sink.Note(s.Problem(v.Pos, fmt.Sprintf("%q does not hide that variable", written), "write only its name, without $"))
 		}
 	}
 }

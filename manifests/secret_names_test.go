@@ -1,17 +1,37 @@
 package manifests_test
 
 import (
-	"strings"
 	"testing"
+
+	"github.com/settle-cm/settle/manifests"
+	"github.com/settle-cm/settle/model"
 )
 
-func TestExpressionUnderSecretsGetsNote(t *testing.T) {
+func TestEntriesOfSecretsThatHideNothing(t *testing.T) {
 	t.Parallel()
-	for entry, wantsNote := range map[string]bool{"${env.TOKEN}": true, "${var.token}": true, "$TOKEN": true, "TOKEN": false} {
-		_, problems, warnings := loadAll("m.yaml", "edition: 3\nsecrets: ['"+entry+"']\nresources: [exec: {name: 'true'}]\n")
-		hasNote := len(warnings) == 1 && warnings[0].Note && strings.Contains(warnings[0].Message, "hides nothing")
-		if len(problems) > 0 || hasNote != wantsNote {
-			t.Errorf("%s: problems %v, warnings %v; want a note: %t", entry, problems, warnings, wantsNote)
+	for _, c := range []struct{ entry, note, problem string }{
+		{entry: "TOKEN"},
+		{entry: "${var.name}"},
+		{entry: "${env.STAGE}_TOKEN"},
+		{entry: "$TOKEN", note: `"$TOKEN" does not hide that variable`},
+		{entry: "${env.TOKEN}", note: `"${env.TOKEN}" does not hide that variable`},
+		{entry: "${env.PADDED}", problem: `"${env.PADDED}" is no name of a variable`},
+	} {
+		src := source("vars: {name: TOKEN}\nsecrets: ['" + c.entry + "']\nresources: [probe: [x: {any: '${var.name}'}]]\n")
+		src.Environ = []string{"STAGE=TEST", "TOKEN=hunter2", "PADDED=hunter2=="}
+		_, problems, warnings := manifests.Load(src, []model.Type{fillingType})
+		var note, problem string
+		for _, w := range warnings {
+			if !w.Note {
+				t.Errorf("%s: %s fails --strict", c.entry, w)
+			}
+			note += w.Message
+		}
+		for _, p := range problems {
+			problem += p.Message
+		}
+		if note != c.note || problem != c.problem {
+			t.Errorf("%s: got note %q and problem %q, want %q and %q", c.entry, note, problem, c.note, c.problem)
 		}
 	}
 }
