@@ -46,7 +46,7 @@ type runFlags struct {
 	LockTimeout    span   `placeholder:"TIME" help:"How long to wait for another apply of the same manifest. Default: no wait. plan never waits."`
 	OnMissingState string `enum:",ignore,refresh,fail" default:"" placeholder:"ACTION" help:"When there is no state of earlier runs: ignore, refresh (every subscriber once) or fail. Default: on_missing_state in the manifest, else ignore."`
 
-	Refresh []string `sep:"none" placeholder:"REF" help:"Force a refresh of this resource (type#name, or only the name if it is unique), so that a command runs again. If it changes, settle refreshes its subscribers. Repeatable."`
+	Refresh []string `sep:"none" placeholder:"REF" help:"Refresh this resource (type#name, or only the name if it is unique): a command runs again. If it changes, settle refreshes its subscribers. Repeatable."`
 
 	Prune    bool `help:"Remove what settle has created or owns for resources that have left the manifest."`
 	PruneNow bool `help:"Like --prune, but remove and purge first, whether or not the declared resources succeed."`

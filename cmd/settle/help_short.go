@@ -20,9 +20,9 @@ const (
 // commonNames maps a command path to the subcommands and flags that -h explains; the others are only listed by name. For a
 // command without an entry, -h explains all subcommands and non-global flags.
 var commonNames = map[string]string{
-	"":             "init plan apply task undo secret status check help",
+	"":             "init plan apply task undo secret status help",
 	"plan":         "only var out detailed-exitcode report verbose ssh sudo",
-	"apply":        "only refresh var stream report confirm plan verbose ssh sudo",
+	"apply":        "only refresh var stream report confirm plan verbose ssh",
 	"task":         "force file var report parallel again",
 	"undo":         "dry-run yes only force ssh sudo limit",
 	"run":          "ssh sudo limit batch output",
