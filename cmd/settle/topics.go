@@ -26,7 +26,7 @@ var movedTopics string
 var commandTopics = map[string]string{
 	"access": "logins", "undo": "undo-guide", "capture": "capture-guide", "run": "ssh", "secret": "secrets", "type": "roles", "helper": "provision",
 	"restore": "removing", "owed": "daily", "forget": "daily", "pause": "daily", "resume": "daily", "history": "daily", "show": "daily",
-	"status": "server-daily", "check": "alerts", "type add": "catalogue", "type update": "catalogue", "type list": "catalogue",
+	"status": "daily", "check": "alerts", "type add": "catalogue", "type update": "catalogue", "type list": "catalogue",
 	"gather": "rollouts", "import": "from-ansible",
 }
 
