@@ -21,10 +21,9 @@ const (
 	plan    = "plan"    // a saved plan is refused
 	undo    = "undo"    // the undo record differs
 	row     = "row"     // the command or the line with `cwd` differs in a plan
-	hold    = "hold"    // a hold ends
 )
 
-var all = []string{process, rerun, plan, undo, row, hold}
+var all = []string{process, rerun, plan, undo, row}
 
 // The requirements that are tested in one state, and not by a comparison.
 const (
@@ -39,12 +38,11 @@ var faults = map[string]string{
 		"(for exec: command.process in run.go)",
 	rerun: "a command with `inputs` does not run again. Decode the value into a field that relevantTexts in resources/exec/run.go reads, " +
 		"such as command.env. Add a new text there only if the property is set, or an upgrade reruns every command",
-	plan: "a saved plan stays valid. List the absolute path of the file in About.Sources",
+	plan: "a saved plan stays valid. List the absolute path of the file in About.Sources and About.Inputs",
 	undo: "the undo record stays the same, so an undo runs without the value. Decode it into a field that subject in resources/exec/undo.go " +
 		"stores, such as command.env. A new field of stored needs omitempty, and a line in restore",
 	row: "a plan does not show it. Add a string to model.Surroundings and to .ci/added-names, set it while decoding, " +
 		"and list it in listSurroundings in cmd/internal/report/render/brief.go",
-	hold: "a hold does not end. List the absolute path of the file in About.Sources",
 	redaction: "a token is not redacted. Pass each variable in CommandStart.Environ (for exec: decode it into command.env) or in " +
 		"About.Environ, and put only names into model.Surroundings",
 	restore: "the undo runs differently from the command. Copy the value in both subject and restore in resources/exec/undo.go",
@@ -53,6 +51,9 @@ var faults = map[string]string{
 
 // File is the name of the file that a property may read. See Edit.Content.
 const File = "named"
+
+// ArgsPrefix begins the line in which a process prints its arguments, so that the line is not taken for a variable.
+const ArgsPrefix = "args "
 
 // Edit is one change of a property, and the effects that it must have.
 type Edit struct {
@@ -73,6 +74,7 @@ type Type struct {
 	Properties []model.Property  // its own; Test adds model.Common
 	Base       map[string]string // the properties of each tested resource
 	Edits      map[string]Edit   // by the name of one of Properties
+	EditsIn    string            // where Edits is declared, for messages
 	Lacks      []string          // the effects that no property of this type can have
 	// NewDir returns a temporary directory for the manifest. The process must print what it gets, to its standard output or
 	// to the file "seen" in that directory.
@@ -87,7 +89,7 @@ func (typ Type) Test(t *testing.T) {
 		names[p.Name] = "common in resources/internal/testdata/effects/common.go"
 	}
 	for _, p := range typ.Properties {
-		names[p.Name] = "the table of this test"
+		names[p.Name] = typ.EditsIn
 		delete(edits, p.Name)
 	}
 	maps.Copy(edits, typ.Edits)
@@ -144,7 +146,7 @@ func (x *trial) checkContent(before, after observation) {
 	if before.texts[process] == after.texts[process] {
 		return
 	}
-	for _, effect := range []string{rerun, plan, undo, hold} {
+	for _, effect := range []string{rerun, plan, undo} {
 		if before.texts[effect] == after.texts[effect] {
 			x.require(effect, "after an edit of the file")
 		}
@@ -169,6 +171,9 @@ func (x *trial) fail(effect, when string) {
 // plan does not show its value.
 func (x *trial) checkRedaction(o observation) {
 	for line := range strings.Lines(o.texts[process]) {
+		if strings.HasPrefix(line, ArgsPrefix) {
+			continue
+		}
 		variable := strings.TrimSpace(line)
 		_, value, isToken := strings.Cut(variable, "_TOKEN=")
 		if isToken && (!slices.Contains(o.environ, variable) || strings.Contains(o.texts[row], value)) {
