@@ -83,7 +83,7 @@ func (w *walk) listNeededFacts(p *pair, steps []step) []string {
 	if len(p.Facts) == 0 {
 		return nil
 	}
-	isSkipped := map[int]bool{} // unlike in listSteps, an owed closer does not count as skipped
+	isSkipped := map[int]bool{} // unlike in listSteps, an owed closer is not skipped, because it runs despite failures
 	for i := range steps {
 		isSkipped[steps[i].Index] = steps[i].isSkipped
 	}
@@ -220,8 +220,9 @@ func (s *step) predict(ctx context.Context) (d model.Decision, isAlways bool) {
 	case r.Footprint.CheckAhead == nil, r.Footprint.Purge != nil:
 		return model.Decision{Act: true}, true
 	}
-	d, isAlways, err := r.Footprint.CheckAhead(ctx, withoutGuards(r.Spec), s.Ask) // guards may need what the opener opens
-	if err != nil {                                                               // the opener may provide what is missing
+	// The guards are left out, because they may need what the opener opens.
+	d, isAlways, err := r.Footprint.CheckAhead(ctx, withoutGuards(r.Spec), s.Ask)
+	if err != nil { // the opener may provide what is missing
 		return model.Decision{Act: true}, false
 	}
 	d.Act = d.Act || len(d.Unread) > 0
