@@ -166,9 +166,15 @@ func TestGuidesAreShort(t *testing.T) {
 		index, heading string
 		most           int
 	}{
-		{index, "Commands", 1600}, {index, "In CI", 1600}, {index, "Files and values", 1600}, {index, "Every day", 1200},
-		{serverIndex, "One server", 1200}, {serverIndex, "Every day", 1600}, {serverIndex, "Describe a server", 1600},
-		{serverIndex, "Organise a site", 1600}, {serverIndex, "Run it", 1600},
+		{index, "Commands", 1600},
+		{index, "In CI", 1600},
+		{index, "Files and values", 1600},
+		{index, "Every day", 1200},
+		{serverIndex, "One server", 1200},
+		{serverIndex, "Every day", 1600},
+		{serverIndex, "Describe a server", 1600},
+		{serverIndex, "Organise a site", 1600},
+		{serverIndex, "Run it", 1600},
 	} {
 		for _, name := range listPart(t, part.index, part.heading) {
 			most := part.most

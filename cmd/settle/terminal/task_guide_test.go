@@ -1,0 +1,44 @@
+package terminal
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"strings"
+	"testing"
+
+	"github.com/settle-cm/settle/testdata/loopback"
+	"github.com/settle-cm/settle/testdata/tier"
+)
+
+// TestPromptAndServerOfTheTaskGuide types the commands of tasks.md that need a terminal.
+func TestPromptAndServerOfTheTaskGuide(t *testing.T) {
+	tier.RequireLong(t, "it waits for Python to start a server")
+	for _, program := range []string{"python3", "curl"} {
+		if _, err := exec.LookPath(program); err != nil {
+			t.Skip("needs " + program)
+		}
+	}
+	page, err := os.ReadFile("../docs/tasks.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, manifest, _ := strings.Cut(string(page), "<!-- file: settle.yaml -->\n```yaml\n")
+	manifest, _, _ = strings.Cut(manifest, "```")
+	d := startDesk(t, "", "settle.yaml", manifest)
+
+	d.runs("mkdir pages && echo Hello >pages/home.txt && settle task release && ls *.tar")
+	d.sees("\nVersion?")
+	d.types("1.0")
+	d.sees("site-1.0.tar", "exit=0")
+
+	port := loopback.Port(t)
+	d.runs(fmt.Sprintf("settle task serve --var port=%d", port))
+	d.sees("Serving HTTP")
+	second := &desk{terminals: startTerminal(t, 200, d.dir), dir: d.dir}
+	second.runs(fmt.Sprintf("echo Changed >pages/home.txt && settle task build && curl -sSo got 127.0.0.1:%d", port))
+	second.sees("exit=0")
+	second.has("got", "Changed\n")
+	d.presses("C-c")
+	d.sees("exit=0")
+}
