@@ -204,20 +204,25 @@ func (r keyReader) checkFormerName(k keys) {
 	}
 }
 
+// variableUse matches $NAME, ${NAME} and ${env.NAME}, and captures the name.
+var variableUse = model.Pattern(`^\$(?:\{(?:env\.)?(\w+)\}|(\w+))$`)
+
 // checkSecrets refuses NAME=VALUE: the value of a secret must not be written down.
-// It adds a note for $NAME and ${env.NAME}, which hide nothing. Messages quote the expression, because its value is the secret.
+// It adds a note for an entry that uses a variable instead of naming it.
 func (r keyReader) checkSecrets(k keys) {
 	s := entry.Subject{Property: "secrets"}
 	for _, v := range k.secrets() {
 		written := v.Text
-		if p := v.Placeholders; p != nil && p.Template == model.PlaceholderByte && len(p.Expressions) == 1 {
-			written = p.Expressions[0]
+		if p := v.Placeholders; p != nil && len(p.Expressions) > 0 { // v.Text may be the secret
+			written = p.Template
+			for _, expression := range p.Expressions {
+				written = strings.Replace(written, model.PlaceholderByte, expression, 1)
+			}
 		}
-		switch {
-		case strings.Contains(v.Text, "="):
+		if strings.Contains(v.Text, "=") {
 			r.sink.Refuse(s.Problem(v.Pos, fmt.Sprintf("%q is no name of a variable", written), "write the name only: the value comes from the environment"))
-		case strings.HasPrefix(written, "${env."), strings.HasPrefix(written, "$") && !strings.HasPrefix(written, "${"):
-			r.sink.Note(s.Problem(v.Pos, fmt.Sprintf("%q does not hide that variable", written), "write only its name, without $"))
+		} else if use := variableUse().FindStringSubmatch(written); use != nil {
+			r.sink.Note(s.Problem(v.Pos, fmt.Sprintf("%q does not hide that variable", written), "write "+use[1]+use[2]))
 		}
 	}
 }

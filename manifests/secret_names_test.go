@@ -13,12 +13,16 @@ func TestEntriesOfSecretsThatHideNothing(t *testing.T) {
 		{entry: "TOKEN"},
 		{entry: "${var.name}"},
 		{entry: "${env.STAGE}_TOKEN"},
+		{entry: `${env.STAGE + "_TOKEN"}`},
+		{entry: "${env.DOLLAR}${env.STAGE}"},
+		{entry: "${TOKEN}", note: `"${TOKEN}" does not hide that variable`},
+		{entry: "A=${env.TOKEN}", problem: `"A=${env.TOKEN}" is no name of a variable`},
 		{entry: "$TOKEN", note: `"$TOKEN" does not hide that variable`},
 		{entry: "${env.TOKEN}", note: `"${env.TOKEN}" does not hide that variable`},
 		{entry: "${env.PADDED}", problem: `"${env.PADDED}" is no name of a variable`},
 	} {
 		src := source("vars: {name: TOKEN}\nsecrets: ['" + c.entry + "']\nresources: [probe: [x: {any: '${var.name}'}]]\n")
-		src.Environ = []string{"STAGE=TEST", "TOKEN=hunter2", "PADDED=hunter2=="}
+		src.Environ = []string{"STAGE=TEST", "TOKEN=hunter2", "PADDED=hunter2==", "DOLLAR=$hunter2"}
 		_, problems, warnings := manifests.Load(src, []model.Type{fillingType})
 		var note, problem string
 		for _, w := range warnings {
