@@ -312,12 +312,12 @@ func TestReferenceHasEveryCommandAndFlag(t *testing.T) {
 				want = "`-" + string(flag.Short) + "`, `--" + flag.Name
 			}
 			if !strings.Contains(text, want) {
-				t.Errorf("reference.md lacks the flag of %s: %s", node.Path(), want)
+				t.Errorf("reference.md and server-reference.md lack the flag of %s: %s", node.Path(), want)
 			}
 		}
 		for _, child := range node.Children {
 			if !strings.Contains(text, "`settle "+child.Path()) {
-				t.Errorf("reference.md lacks the command %s", child.Path())
+				t.Errorf("reference.md and server-reference.md lack the command %s", child.Path())
 			}
 			check(child)
 		}

@@ -212,7 +212,7 @@ func TestEveryEnvironmentVariableIsInTheReference(t *testing.T) {
 	for _, e := range environmentVariables {
 		all.WriteString(e.Name + " " + e.Meaning + "\n")
 		if !strings.Contains(documented, "`"+e.Name+"`") {
-			t.Errorf("reference.md lacks the variable %s", e.Name)
+			t.Errorf("reference.md and server-reference.md lack the variable %s", e.Name)
 		}
 	}
 	for _, word := range regexp.MustCompile(`[A-Z_]+`).FindAllString(all.String(), -1) {

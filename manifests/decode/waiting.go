@@ -111,7 +111,7 @@ func describeCommand(body *model.Body, r *resource, about model.About, w *model.
 		"environment": &s.Variables, "stdin": &s.StdinSize,
 	}
 	for property, text := range shown {
-		// If `sensitive` depends on an unread fact, hide what it would hide.
+		// If `sensitive` depends on an unread fact, treat `shell` and `stdin` as sensitive.
 		mayBeHidden := r.wrong["sensitive"] && (property == "shell" || property == "stdin")
 		if r.wrong[property] || mayBeHidden && *text != "" {
 			*text = "(depends on a fact)"

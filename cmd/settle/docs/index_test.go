@@ -171,7 +171,7 @@ func TestGuidesAreShort(t *testing.T) {
 		{index, "Files and values", 1600},
 		{index, "Every day", 1200},
 		{serverIndex, "One server", 1200},
-		{serverIndex, "Every day", 1600},
+		{serverIndex, "Every day", 1200},
 		{serverIndex, "Describe a server", 1600},
 		{serverIndex, "Organise a site", 1600},
 		{serverIndex, "Run it", 1600},

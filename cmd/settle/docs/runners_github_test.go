@@ -80,7 +80,8 @@ func testTaskWorkflow(t *testing.T, p *project, workflow string) {
 	p.commit("pages/home.txt", "Hello, TODO\n")
 	p.act(workflow, push).mustFail("exec#lint failed")
 	p.commit("pages/home.txt", "Hello\n")
-	if r := p.act(workflow, push).mustPass(); !strings.Contains(r.log, "exec#test | Hello") {
+	output := regexp.MustCompile(`exec#test \| \S*Hello`) // a colour code precedes the text
+	if r := p.act(workflow, push).mustPass(); !output.MatchString(r.log) {
 		t.Errorf("the log lacks the output of exec#test:\n%s", r.log)
 	}
 }

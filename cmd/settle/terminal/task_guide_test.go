@@ -36,9 +36,10 @@ func TestPromptAndServerOfTheTaskGuide(t *testing.T) {
 	d.runs(fmt.Sprintf("settle task serve --var port=%d", port))
 	d.sees("Serving HTTP")
 	second := &desk{terminals: startTerminal(t, 200, d.dir), dir: d.dir}
-	second.runs(fmt.Sprintf("echo Changed >pages/home.txt && settle task build && curl -sSo got 127.0.0.1:%d", port))
+	fetch := fmt.Sprintf("curl -sS 127.0.0.1:%d >>got", port)
+	second.runs(fetch + " && echo Changed >pages/home.txt && settle task build && " + fetch)
 	second.sees("exit=0")
-	second.has("got", "Changed\n")
+	second.has("got", "Hello\nChanged\n")
 	d.presses("C-c")
 	d.sees("exit=0")
 }

@@ -37,11 +37,12 @@ var faults = map[string]string{
 	process: "the process gets the same as before. Decode the value into the Spec, and pass it on where the model.Command is built " +
 		"(for exec: command.process in run.go)",
 	rerun: "a command with `inputs` does not run again. Decode the value into a field that relevantTexts in resources/exec/run.go reads, " +
-		"such as command.env. Add a new text there only if the property is set, or an upgrade reruns every command",
+		"such as command.argv or command.env. Add a new text there only if the property is set, or an upgrade reruns every command",
 	plan: "a saved plan stays valid. List the absolute path of the file in About.Sources and About.Inputs",
 	undo: "the undo record stays the same, so an undo runs without the value. Decode it into a field that subject in resources/exec/undo.go " +
-		"stores, such as command.env. A new field of stored needs omitempty, and a line in restore",
-	row: "a plan does not show it. Add a string to model.Surroundings and to .ci/added-names, set it while decoding, " +
+		"stores, such as command.argv or command.env. A new field of stored needs omitempty, and a line in restore",
+	row: "a plan does not show it. For an argument, update command.text while decoding. " +
+		"Otherwise add a string to model.Surroundings and to .ci/added-names, set it while decoding, " +
 		"and list it in listSurroundings in cmd/internal/report/render/brief.go",
 	redaction: "a token is not redacted. Pass each variable in CommandStart.Environ (for exec: decode it into command.env) or in " +
 		"About.Environ, and put only names into model.Surroundings",
