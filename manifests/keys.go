@@ -209,11 +209,12 @@ var variableUse = model.Pattern(`^\$(?:\{(?:env\.)?(\w+)\}|(\w+))$`)
 
 // checkSecrets refuses NAME=VALUE: the value of a secret must not be written down.
 // It adds a note for an entry that uses a variable instead of naming it.
+// Both messages quote the entry as written, because its evaluated text may contain the secret.
 func (r keyReader) checkSecrets(k keys) {
 	s := entry.Subject{Property: "secrets"}
 	for _, v := range k.secrets() {
 		written := v.Text
-		if p := v.Placeholders; p != nil && len(p.Expressions) > 0 { // v.Text may be the secret
+		if p := v.Placeholders; p != nil && len(p.Expressions) > 0 {
 			written = p.Template
 			for _, expression := range p.Expressions {
 				written = strings.Replace(written, model.PlaceholderByte, expression, 1)
@@ -222,7 +223,7 @@ func (r keyReader) checkSecrets(k keys) {
 		if strings.Contains(v.Text, "=") {
 			r.sink.Refuse(s.Problem(v.Pos, fmt.Sprintf("%q is no name of a variable", written), "write the name only: the value comes from the environment"))
 		} else if use := variableUse().FindStringSubmatch(written); use != nil {
-			r.sink.Note(s.Problem(v.Pos, fmt.Sprintf("%q does not hide that variable", written), "write "+use[1]+use[2]))
+			r.sink.Note(s.Problem(v.Pos, fmt.Sprintf("%q does not hide that variable", written), "write only the name: "+use[1]+use[2]))
 		}
 	}
 }
