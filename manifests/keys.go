@@ -223,7 +223,7 @@ func (r keyReader) checkSecrets(k keys) {
 		if strings.Contains(v.Text, "=") {
 			r.sink.Refuse(s.Problem(v.Pos, fmt.Sprintf("%q is no name of a variable", written), "write the name only: the value comes from the environment"))
 		} else if use := variableUse().FindStringSubmatch(written); use != nil {
-			r.sink.Note(s.Problem(v.Pos, fmt.Sprintf("%q does not hide that variable", written), "write only the name: "+use[1]+use[2]))
+			r.sink.Note(s.Problem(v.Pos, fmt.Sprintf("%q does not hide that variable", written), "write the name only: "+use[1]+use[2]))
 		}
 	}
 }

@@ -14,7 +14,7 @@ func TestEntriesOfSecretsThatHideNothing(t *testing.T) {
 		{entry: "${var.name}"},
 		{entry: "${env.STAGE}_TOKEN"},
 		{entry: `${env.STAGE + "_TOKEN"}`},
-		{entry: "${env.DOLLAR}${env.STAGE}"}, // the value looks like $NAME, and a note would print it
+		{entry: "${env.DOLLAR}${env.STAGE}"}, // evaluates to $hunter2TEST: matching that text would put the secret into the hint
 		{entry: "${TOKEN}", note: `"${TOKEN}" does not hide that variable`},
 		{entry: "A=${env.TOKEN}", problem: `"A=${env.TOKEN}" is no name of a variable`},
 		{entry: "$TOKEN", note: `"$TOKEN" does not hide that variable`},
@@ -29,7 +29,7 @@ func TestEntriesOfSecretsThatHideNothing(t *testing.T) {
 			if !w.Note {
 				t.Errorf("%s: %s fails --strict", c.entry, w)
 			}
-			if want := "write only the name: TOKEN"; w.Suggestion != want {
+			if want := "write the name only: TOKEN"; w.Suggestion != want {
 				t.Errorf("%s: got the suggestion %q, want %q", c.entry, w.Suggestion, want)
 			}
 			note += w.Message
