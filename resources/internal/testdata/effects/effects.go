@@ -41,9 +41,9 @@ var faults = map[string]string{
 	plan: "a saved plan stays valid. List the absolute path of the file in About.Sources and About.Inputs",
 	undo: "the undo record stays the same, so an undo runs without the value. Decode it into a field that subject in resources/exec/undo.go " +
 		"stores, such as command.argv or command.env. A new field of stored needs omitempty, and a line in restore",
-	row: "a plan does not show it. If the property adds an argument, add it to command.text.filled while decoding, " +
-		"and to command.text.line, from which show rebuilds a command that contains a secret. " +
-		"Otherwise add a string to model.Surroundings and to .ci/added-names, set it while decoding, " +
+	row: "a plan does not show it. If the property adds an argument, append the argument to command.text.filled and command.text.line " +
+		"while decoding: command.show uses text.line if the command contains a secret. " +
+		"For any other property, add a string to model.Surroundings and to .ci/added-names, set it while decoding, " +
 		"and list it in listSurroundings in cmd/internal/report/render/brief.go",
 	redaction: "a token is not redacted. Pass each variable in CommandStart.Environ (for exec: decode it into command.env) or in " +
 		"About.Environ, and put only names into model.Surroundings",
