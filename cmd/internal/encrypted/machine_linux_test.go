@@ -19,17 +19,17 @@ cd /srv/site
 install -m 644 /share/settle.yaml .
 install /share/settle /usr/bin/settle
 ssh-keygen -q -t ed25519 -N '' -f /etc/ssh/ssh_host_ed25519_key
-useradd -m reader
-runuser -l reader -c "ssh-keygen -q -t rsa -b 2048 -N '' -f ~/.ssh/id_rsa"
+useradd -m settle-reader
+runuser -l settle-reader -c "ssh-keygen -q -t rsa -b 2048 -N '' -f ~/.ssh/id_rsa"
 cp /etc/ssh/ssh_host_ed25519_key.pub .recipients
 echo 'word: correct-horse' | EDITOR=tee settle secret edit s.age >/dev/null
 settle apply -q
 echo "root wrote $(cat out/a)"
-runuser -l reader -c 'settle render /srv/site/settle.yaml' 2>&1 || true
-cat ~reader/.ssh/id_rsa.pub >>.recipients
+runuser -l settle-reader -c 'settle render /srv/site/settle.yaml' 2>&1 || true
+cat ~settle-reader/.ssh/id_rsa.pub >>.recipients
 settle secret rekey
-runuser -l reader -c 'settle render /srv/site/settle.yaml'`)
-	for _, want := range []string{"root wrote correct-horse", "tried /home/reader/.ssh/id_ed25519 (missing), /home/reader/.ssh/id_rsa;", "${redacted.***}"} {
+runuser -l settle-reader -c 'settle render /srv/site/settle.yaml'`)
+	for _, want := range []string{"root wrote correct-horse", "tried /home/settle-reader/.ssh/id_ed25519 (missing), /home/settle-reader/.ssh/id_rsa;", "${redacted.***}"} {
 		if !strings.Contains(out, want) {
 			t.Errorf("no %q in:\n%s", want, out)
 		}
