@@ -12,7 +12,7 @@ import (
 const released = "settle, last release"
 
 // unreleased lists the cases that need a command or manifest key that the last release lacks.
-var unreleased = []string{"task"}
+var unreleased []string
 
 // timedBesideRelease lists the cases that always time the last release too. Other cases do so only with --only.
 var timedBesideRelease = []string{"start", "guides", "guides-ssh", "guides-validate"}
