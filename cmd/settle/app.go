@@ -9,6 +9,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/redact"
 	"github.com/settle-cm/settle/cmd/internal/remote/operator"
 	"github.com/settle-cm/settle/cmd/internal/report/escape"
+	"github.com/settle-cm/settle/cmd/internal/report/joblog"
 	"github.com/settle-cm/settle/cmd/internal/report/terminal"
 	"github.com/settle-cm/settle/cmd/internal/signals"
 )
@@ -32,6 +33,8 @@ type app struct {
 	canAsk  bool // a person can read a question and answer it
 
 	environSecrets *redact.Set // the values of variables such as NPM_TOKEN
+
+	logging *joblog.LoggingCommands // nil unless settle disables the logging commands of Azure or TeamCity
 
 	signals  signals.Handler
 	host     func() (map[string]any, error) // the facts of this machine, found once

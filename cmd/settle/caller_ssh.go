@@ -80,7 +80,9 @@ func (c controller) openGate(isWhole bool) func(context.Context) bool {
 	return c.guest.OpenGate(isWhole)
 }
 
-func (c controller) newMasks(string) *redact.Set { return &redact.Set{OnAdd: c.guest.SendMasks} }
+func (c controller) newMasks(string) *redact.Set {
+	return &redact.Set{OnAdd: c.guest.SendMasks, ReadsAzure: c.guest.JobLog.ReadsAzure}
+}
 
 func (c controller) redirectLog(o *publish.Options) {
 	o.JobLog, o.SendLog = c.guest.JobLog, c.guest.SendLog

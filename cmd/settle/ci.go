@@ -1,11 +1,12 @@
 package main
 
 import (
-	"bytes"
 	"os"
+	"slices"
 
 	"github.com/settle-cm/settle/cmd/internal/ci"
-	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/cmd/internal/redact"
+	"github.com/settle-cm/settle/cmd/internal/report/joblog"
 	"github.com/settle-cm/settle/providers/proc"
 )
 
@@ -21,7 +22,8 @@ func (a *app) adaptToCI(c command) {
 	if len(service.CommandPrefixes) == 0 {
 		return
 	}
-	escape := func(text []byte) []byte { return escapeLoggingCommands(text, service.CommandPrefixes) }
+	a.logging = &joblog.LoggingCommands{Prefixes: service.CommandPrefixes}
+	escape := a.logging.Escape
 	a.err.SetFilter(func(text []byte) []byte { return escape(a.hideAzureSecrets(text)) })
 	switch c.(type) {
 	case *renderCommand, *runCommand:
@@ -36,23 +38,26 @@ func (a *app) adaptToCI(c command) {
 func (a *app) allowLoggingCommands() {
 	a.out.SetFilter(nil)
 	a.err.SetFilter(nil)
+	a.logging = nil
 }
 
-// escapeLoggingCommands writes the second # of each prefix as \u0023, which keeps the value of a JSON document.
-func escapeLoggingCommands(text []byte, prefixes []string) []byte {
-	for _, prefix := range prefixes {
-		text = bytes.ReplaceAll(text, []byte(prefix), []byte(`#\u0023`+prefix[2:]))
-	}
-	return text
+// disablesAzure reports whether settle disables the logging commands that give Azure Pipelines a secret. Azure then does
+// not hide that secret, so settle has to.
+func (a *app) disablesAzure() bool {
+	return a.logging != nil && slices.Contains(a.logging.Prefixes, redact.AzurePrefix)
 }
 
-// azureSecret matches the logging commands with which a script gives Azure Pipelines a secret. The group is the secret.
-var azureSecret = model.Pattern(`##vso\[(?i:task\.setsecret|task\.setvariable [^]\n]*issecret=true)[^]\n]*]([^\r\n\x1b]+)`)
-
-// hideAzureSecrets redacts the secrets that text or an earlier text declares. Azure does not hide them if the command is escaped.
+// hideAzureSecrets redacts the secrets that text or an earlier text declares. It is for text that has no masks, such as a
+// diff or the output of a guard.
 func (a *app) hideAzureSecrets(text []byte) []byte {
-	for _, match := range azureSecret().FindAllSubmatch(text, -1) {
-		a.environSecrets.Add(string(match[1]))
-	}
+	a.environSecrets.Add(redact.FindAzureSecrets(text)...)
 	return []byte(a.environSecrets.Redact(string(text)))
+}
+
+// noteLoggingCommands prints a note, also under -q, if a command has printed a logging command that had no effect.
+func (a *app) noteLoggingCommands() {
+	if a.logging.WasPrinted() {
+		a.err.PrintText("note: settle has disabled a logging command in the output of a command, " +
+			"so the CI service has ignored it; to allow such commands, use --ci none")
+	}
 }

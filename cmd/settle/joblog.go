@@ -34,7 +34,10 @@ func (a *app) publishOptionsOf(j *job) publish.Options {
 	o := a.publishOptions(j.Mode, j.report)
 	o.Masks = j.Masks
 	o.StripColors = a.Color == "never"
-	o.JobLog = runinfo.LogOptions{InCI: publish.IsCI(j.report.CI), Stream: j.streams, Quiet: a.Quiet}
+	o.JobLog = runinfo.LogOptions{
+		InCI: publish.IsCI(j.report.CI), Stream: j.streams, Quiet: a.Quiet, ReadsAzure: a.disablesAzure(),
+	}
+	o.Logging = a.logging
 	a.caller.redirectLog(&o)
 	a.directTaskOutput(&o, j.Task)
 	return o

@@ -83,6 +83,7 @@ func runProgram(args []string, stdin io.Reader, stdout, stderr io.Writer) int {
 		a.nameTopic(endings)
 	}
 	a.err.Flush()
+	a.noteLoggingCommands()
 	a.err.StatusArea.Show()
 	if err := a.out.Err(); err != nil {
 		a.err.PrintError(fmt.Sprintf("write standard output: %v", model.WithoutPath(err)))

@@ -26,6 +26,9 @@ type job struct {
 }
 
 func (a *app) newJob(m mode.Mode, report reportFlags, f runFlags, s selectFlags, values valueFlags) *job {
+	if report.CI == "none" {
+		a.allowLoggingCommands()
+	}
 	streams, _ := f.isStreaming() // Validate has checked it
 	j := &job{report: report, values: values, timeout: time.Duration(f.RunTimeout), streams: streams, Request: run.Request{
 		Mode: m, Selection: s.selection(), Refresh: f.Refresh, Parallel: f.Parallel, StateDir: f.StateDir, OnMissingState: f.OnMissingState,
@@ -35,9 +38,6 @@ func (a *app) newJob(m mode.Mode, report reportFlags, f runFlags, s selectFlags,
 		ReplacesFact: len(values.Fact)+len(values.FactsFile) > 0, InPipeline: os.Getenv("CI") != "" || publish.IsCI(report.CI),
 		Verbose: a.Verbose, EnvironSecrets: a.environSecrets,
 	}}
-	if report.CI == "none" {
-		a.allowLoggingCommands()
-	}
 	j.Terminal = a.newTerminal(&j.Request, report)
 	return j
 }

@@ -23,7 +23,7 @@ var decodeMask = strings.NewReplacer("%0D", "\r", "%0A", "\n", "%25", "%").Repla
 // line to s, and then redacts both the declared secrets and the values in s. declared may be nil.
 func (s *Set) CollectMasks(declared model.Redactor) model.Redactor {
 	return func() func([]byte, bool) []byte {
-		var lines lineBuffer
+		lines := lineBuffer{holdsAzure: s.ReadsAzure}
 		redactMasks := s.Stream()
 		redactDeclared := func(chunk []byte, _ bool) []byte { return chunk }
 		if declared != nil {
@@ -31,7 +31,11 @@ func (s *Set) CollectMasks(declared model.Redactor) model.Redactor {
 		}
 		return func(chunk []byte, end bool) []byte {
 			complete, text := lines.take(chunk, end)
-			for _, value := range findMasks(complete) {
+			values := findMasks(complete)
+			if s.ReadsAzure {
+				values = append(values, FindAzureSecrets(complete)...)
+			}
+			for _, value := range values {
 				// Declared secrets are replaced first. So if the value is user:SECRET@host, the set also needs user:***@host.
 				if rest := declared.Redact(value); rest != value {
 					s.insert([]string{rest})
@@ -77,6 +81,7 @@ func isMask(before []byte, value string) bool {
 
 // lineBuffer buffers the incomplete last line of a stream.
 type lineBuffer struct {
+	holdsAzure   bool // a logging command of Azure counts as a mask
 	rest, joined []byte
 	released     int // how many bytes of rest take has already returned as text
 }
@@ -100,6 +105,9 @@ func (b *lineBuffer) take(chunk []byte, end bool) (lines, text []byte) {
 	shown := len(chunk)
 	if at := bytes.Index(b.rest, []byte(maskCommand)); at >= 0 {
 		shown = complete + at + len(maskCommand)
+	}
+	if at := bytes.Index(b.rest, []byte(AzurePrefix)); at >= 0 && b.holdsAzure {
+		shown = min(shown, complete+at+len(AzurePrefix))
 	}
 	text, b.released = chunk[b.released:shown], shown-complete
 	return chunk[:complete], text

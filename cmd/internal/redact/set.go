@@ -23,6 +23,9 @@ import (
 type Set struct {
 	// OnAdd, if not nil, is called by Add with the values that were not yet in the set.
 	OnAdd func(values []string)
+	// ReadsAzure makes CollectMasks also add the secrets that a command declares to Azure Pipelines. Set it only if settle
+	// disables Azure's logging commands, because Azure would otherwise get *** as the secret.
+	ReadsAzure bool
 
 	hasValues atomic.Bool // lets each line of output skip the lock while the set is empty
 

@@ -5,6 +5,8 @@ type LogOptions struct {
 	InCI   bool `json:"in_ci"`  // announce each command, and print the whole output of a command that fails
 	Stream bool `json:"stream"` // --stream: print all output while it is written
 	Quiet  bool `json:"quiet"`  // -q: print only the output of a command that fails, and only in CI
+
+	ReadsAzure bool `json:"reads_azure,omitempty"` // see redact.Set
 }
 
 // IsOn reports whether the job log is responsible for the output of commands.

@@ -19,7 +19,8 @@ type Printer struct {
 	Options     runinfo.LogOptions
 	IsGitHub    bool
 	StripColors bool
-	Sections    *Sections // nil except on GitLab
+	Sections    *Sections        // nil except on GitLab
+	Logging     *LoggingCommands // nil unless Console disables such commands
 
 	mu       sync.Mutex // locked while printing, so that entries do not interleave
 	commands map[commandKey]commandState
@@ -69,6 +70,7 @@ func (p *Printer) printLines(host string, e runinfo.LogEntry) {
 	if p.StripColors {
 		text = escape.StripColors(text)
 	}
+	p.Logging.watch(text)
 	// Pass on GitHub annotations only from local commands: a remote host must not annotate the repository's files.
 	passesAnnotations := p.IsGitHub && p.Options.Stream && host == ""
 	prefix := p.Console.LinePrefix(withHost(host, e.ID))

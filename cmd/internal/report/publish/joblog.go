@@ -17,7 +17,10 @@ func (p *Publisher) openJobLog() {
 	}
 	p.progress.HidesStatusArea = p.Task != nil
 	p.recorder = &joblog.Recorder{Options: p.JobLog, Secrets: p.EnvironSecrets}
-	p.printer = &joblog.Printer{Console: p.Err, Options: p.JobLog, IsGitHub: p.pipeline.system == "github", StripColors: p.StripColors}
+	p.printer = &joblog.Printer{
+		Console: p.Err, Options: p.JobLog, IsGitHub: p.pipeline.system == "github", StripColors: p.StripColors,
+		Logging: p.Logging,
+	}
 	if p.pipeline.system == "gitlab" && !p.Quiet {
 		p.printer.Sections = &joblog.Sections{Console: p.Err}
 	}

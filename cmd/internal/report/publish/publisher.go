@@ -44,6 +44,8 @@ type Options struct {
 	SendLog     func(runinfo.LogEntry) // on a host of a run over ssh, it gets the job log in place of Err; else nil
 	StripColors bool                   // remove the colours from the output of commands
 
+	Logging *joblog.LoggingCommands // nil unless Err disables the logging commands of Azure or TeamCity
+
 	Task *joblog.Passthrough // for settle task outside CI, it gets the output of commands in place of the job log; else nil
 
 	Masks          *redact.Set // the values that commands have masked; may be nil

@@ -1,0 +1,35 @@
+package joblog
+
+import (
+	"bytes"
+	"slices"
+	"strings"
+	"sync/atomic"
+)
+
+// LoggingCommands disables the logging commands of Azure Pipelines and TeamCity. These services obey such a command
+// anywhere in a line, and have no way to turn that off. It is safe for concurrent use.
+type LoggingCommands struct {
+	Prefixes []string // see ci.Service
+
+	wasPrinted atomic.Bool
+}
+
+// Escape writes the second # of each prefix as \u0023, which keeps the value of a JSON document.
+func (l *LoggingCommands) Escape(text []byte) []byte {
+	for _, prefix := range l.Prefixes {
+		text = bytes.ReplaceAll(text, []byte(prefix), []byte(`#\u0023`+prefix[2:]))
+	}
+	return text
+}
+
+// WasPrinted reports whether the printed output of a command had a logging command. A diff or a command line does not
+// count, because it is not meant for the service. l may be nil.
+func (l *LoggingCommands) WasPrinted() bool { return l != nil && l.wasPrinted.Load() }
+
+// watch records whether the output of a command has a logging command. l may be nil.
+func (l *LoggingCommands) watch(output string) {
+	if l != nil && slices.ContainsFunc(l.Prefixes, func(prefix string) bool { return strings.Contains(output, prefix) }) {
+		l.wasPrinted.Store(true)
+	}
+}
