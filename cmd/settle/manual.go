@@ -47,7 +47,7 @@ var environmentVariables = []manpage.Entry{
 	{Name: "TERM", Meaning: "dumb: no colour, and no live status area"},
 	{Name: "HTTPS_PROXY", Meaning: "the proxy for settle's downloads, and for the system's own programs such as apt-get; likewise HTTP_PROXY and NO_PROXY, in upper or lower case"},
 	{Name: "SETTLE_STREAM", Meaning: "true or 1: print the output of commands while they run, as --stream does"},
-	{Name: "CI", Meaning: "not empty: write the log of a CI job, and warn when a manifest with subscribers has no state, as with --ci github and gitlab"},
+	{Name: "CI", Meaning: "any value but false, 0 and the empty string: write the log of a CI job, and warn when a manifest with subscribers has no state, as with --ci github and gitlab"},
 	{Name: "GITHUB_ACTIONS", Meaning: "true: write output for GitHub Actions, unless --ci is given; settle then reads GITHUB_WORKSPACE, GITHUB_OUTPUT and GITHUB_STEP_SUMMARY. With any --ci, GITHUB_SERVER_URL, GITHUB_REPOSITORY and GITHUB_WORKSPACE identify the project and its checkout"},
 	{Name: "GITLAB_CI", Meaning: "true: write output for GitLab, unless --ci is given. With any --ci, CI_SERVER_URL, CI_PROJECT_PATH and CI_PROJECT_DIR identify the project and its checkout"},
 	{Name: "TF_BUILD", Meaning: "not empty: as CI, and escape the logging commands of Azure Pipelines, unless --ci is none; likewise TEAMCITY_VERSION for TeamCity"},

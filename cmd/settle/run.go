@@ -5,6 +5,7 @@ import (
 	"os"
 	"time"
 
+	"github.com/settle-cm/settle/cmd/internal/ci"
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/remote/operator"
@@ -35,7 +36,7 @@ func (a *app) newJob(m mode.Mode, report reportFlags, f runFlags, s selectFlags,
 		Grace: time.Duration(f.Grace), LockTimeout: time.Duration(f.LockTimeout), Strict: report.Strict, FailFast: f.FailFast,
 		CleanEnv: f.CleanEnv, NoState: f.NoState, DetailedExitcode: f.DetailedExitcode, Prune: f.Prune, PruneNow: f.PruneNow,
 		Undo: f.Undo, Again: f.Again, Older: f.Older, Follow: f.Follow, Adopt: f.Adopt, Masks: a.caller.newMasks(report.CI),
-		ReplacesFact: len(values.Fact)+len(values.FactsFile) > 0, InPipeline: os.Getenv("CI") != "" || publish.IsCI(report.CI),
+		ReplacesFact: len(values.Fact)+len(values.FactsFile) > 0, InPipeline: ci.IsOn(os.Getenv("CI")) || publish.IsCI(report.CI),
 		Verbose: a.Verbose, EnvironSecrets: a.environSecrets,
 	}}
 	j.Terminal = a.newTerminal(&j.Request, report)

@@ -5,6 +5,7 @@ package ci
 import (
 	"cmp"
 	"slices"
+	"strings"
 )
 
 // Service describes what settle has to do differently on a CI service. The zero value stands for a machine outside CI.
@@ -22,7 +23,7 @@ type Service struct {
 // Location has the names of the variables with the server's URL, the project's path, and the directory of the checkout.
 type Location struct{ Server, Project, Dir string }
 
-// services has a row for each variable that identifies a service. An empty value matches every non-empty value.
+// services has a row for each variable that identifies a service. An empty value matches every value that IsOn accepts.
 var services = []struct {
 	variable, value string
 	Service
@@ -44,10 +45,15 @@ var services = []struct {
 	{"CI", "", Service{IsJob: true}}, // Bitbucket, Buildkite, CircleCI, Jenkins, Woodpecker and most others
 }
 
+// IsOn reports whether value turns on a variable such as CI. Scripts write CI=false or CI=0 to turn off a tool's CI mode.
+func IsOn(value string) bool {
+	return value != "" && value != "0" && !strings.EqualFold(value, "false")
+}
+
 // Detect returns the service of an environment. It combines all matching rows, and the first Format and Location win.
 func Detect(getenv func(string) string) (s Service) {
 	for _, row := range services {
-		if value := getenv(row.variable); value == "" || value != cmp.Or(row.value, value) {
+		if value := getenv(row.variable); !IsOn(value) || value != cmp.Or(row.value, value) {
 			continue
 		}
 		s = Service{

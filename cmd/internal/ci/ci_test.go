@@ -19,6 +19,10 @@ func TestDetect(t *testing.T) {
 	}{
 		{"a laptop", environment{"GITHUB_ACTIONS": "false"}, traits{}},
 		{"a laptop with Jenkins' CLI", environment{"JENKINS_URL": "https://ci.example.org/"}, traits{waits: true}},
+		{"CI=false", environment{"CI": "false"}, traits{}},
+		{"CI=False", environment{"CI": "False"}, traits{}},
+		{"CI=0", environment{"CI": "0"}, traits{}},
+		{"CI=false on GitHub", environment{"CI": "false", "GITHUB_ACTIONS": "true"}, traits{isJob: true, format: "github"}},
 		{"GitHub", environment{"CI": "true", "GITHUB_ACTIONS": "true"}, traits{isJob: true, format: "github"}},
 		{"GitLab", environment{"CI": "true", "GITLAB_CI": "true"}, traits{isJob: true, waits: true, format: "gitlab"}},
 		{"Azure Pipelines", environment{"TF_BUILD": "True"}, traits{isJob: true, escapes: true}},
