@@ -64,7 +64,7 @@ func runProgram(args []string, stdin io.Reader, stdout, stderr io.Writer) int {
 	if a.err.StatusArea != nil && a.columns > 0 {
 		a.out.ShowAbove(a.err.StatusArea)
 	}
-	go a.handleSignals(args)
+	go a.handleSignals(args, c)
 	var endings []exit.Ending
 	switch {
 	case errors.Is(err, errHelpRequested):
@@ -136,9 +136,11 @@ const unreadTime = 2 * time.Second
 // settle: before a command has begun, or when only its output is left. A program that
 // asked for JSON gets a report, unless it has one already. At a QUIT the runtime would
 // print every goroutine and exit 2, which means "changed".
-func (a *app) handleSignals(args []string) {
+func (a *app) handleSignals(args []string, c command) {
+	_, isOnHost := c.(hostCommand) // the controller drops duplicates, and a slow connection may deliver two signals at once
+	var duplicates signals.Duplicates
 	for by := range early.Signals {
-		if !signals.PassOn(by) {
+		if !signals.PassOn(by, !isOnHost && duplicates.Observe(by, time.Now())) {
 			a.exitBySignal(args, by)
 		}
 	}

@@ -38,9 +38,23 @@ var defaultSignals = sync.OnceFunc(func() {
 	for set, s := ignoredSignals(), syscall.Signal(1); s < 32; s++ {
 		if set&(1<<(s-1)) != 0 {
 			dropped = append(dropped, s)
+			isUnderNohup = isUnderNohup || s == syscall.SIGHUP
 		}
 	}
 	if len(dropped) > 0 {
 		signal.Notify(make(chan os.Signal, 1), dropped...)
 	}
 })
+
+// isUnderNohup is set by defaultSignals if HUP was ignored.
+var isUnderNohup bool
+
+// passOnNohup makes new children inherit an ignored HUP, until restore is called. It is for a command in settle's own process
+// group, which gets the HUP of a closed terminal. Such a command runs alone, so no other child starts meanwhile.
+func passOnNohup() (restore func()) {
+	if !isUnderNohup {
+		return func() {}
+	}
+	signal.Ignore(syscall.SIGHUP)
+	return func() { signal.Notify(make(chan os.Signal, 1), syscall.SIGHUP) }
+}

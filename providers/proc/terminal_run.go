@@ -76,6 +76,7 @@ func (j *terminalJob) start(ctx context.Context, outputs [2]uintptr) (err error)
 			return err
 		}
 	}
+	defer passOnNohup()()
 	attr := &syscall.ProcAttr{Dir: c.Dir, Env: c.Env, Files: []uintptr{os.Stdin.Fd(), outputs[0], outputs[1]}}
 	if j.pid, err = forkWithRetry(ctx, c.Umask, program, c.Argv, attr); err != nil {
 		return newForkError(c, nil, program, err)

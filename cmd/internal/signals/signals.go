@@ -109,11 +109,12 @@ func claimSignals() (caught chan os.Signal, release func()) {
 	}
 }
 
-// PassOn gives a signal to every claim, and reports whether there is one.
-func PassOn(by os.Signal) bool {
+// PassOn gives a signal to every claim, and reports whether there is one. A duplicate counts as handled, and only Keys
+// sees it, because the terminal shows whether a key was pressed again.
+func PassOn(by os.Signal, isDuplicate bool) bool {
 	claims.Lock()
 	defer claims.Unlock()
-	if claims.keys.catch(by) {
+	if claims.keys.catch(by) || isDuplicate {
 		return true
 	}
 	for _, caught := range claims.channels {
