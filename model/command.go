@@ -56,12 +56,17 @@ type StdoutStream struct {
 	Write func(chunk []byte, end bool) (wantsMore bool)
 	// HasStderr sends standard error into the same pipe, like 2>&1, which keeps the order of the two streams.
 	HasStderr bool
+	// Original receives each chunk before Command.Redact does, and before Write. It may be nil, and needs HasStderr to be false.
+	Original func(chunk []byte)
 }
 
 // CommandStart describes the command of an exec that is about to start.
 type CommandStart struct {
 	Output  OutputMode
 	Environ []string // the property environment, as KEY=VALUE
+
+	// MissesTerminal is set if the command calls `read` and gets an empty input, although settle has a terminal.
+	MissesTerminal bool
 
 	// ConnectStdout sets Command.Stdout for this attempt. It is valid until Stage.CommandStarts returns, and may be nil.
 	ConnectStdout func(StdoutStream)

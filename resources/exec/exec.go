@@ -68,6 +68,7 @@ type command struct {
 	timeout    time.Duration
 	sensitive  bool
 	reboots    bool
+	isBatch    bool     // the manifest says `interactive: false`
 	undo       *undoing // nil without the property
 
 	surroundings model.Surroundings

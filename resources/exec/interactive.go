@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/providers/shell"
 )
 
 var interactiveProperty = model.Property{
@@ -14,7 +15,9 @@ var interactiveProperty = model.Property{
 	More: `For a command that prompts, such as sudo, or a shell. Its undo gets the terminal too, but guards never do. ` +
 		`Output that is redirected to a file or a pipe is redacted.
 
-It excludes stdin, sensitive, logoutput, user and group, and cannot be a default. Adding or removing it reruns no command.`,
+It excludes stdin, sensitive, logoutput, user and group, and cannot be a default. Adding or removing it reruns no command.
+
+If settle has a terminal, a command that calls read without this key gets a note; a written false silences it.`,
 	Example: "true",
 }
 
@@ -25,6 +28,7 @@ type Terminal func(ctx context.Context, id string, cmd model.Command, returns []
 // decodeInteractive reads `interactive`, and refuses the properties that it would ignore. It needs the decoded surroundings.
 func (c *command) decodeInteractive(b *model.Body) {
 	if !b.Bool("interactive") {
+		c.isBatch = b.Has("interactive")
 		return
 	}
 	c.surroundings.IsInteractive = true
@@ -68,6 +72,14 @@ func NeedsNoState(spec model.Spec) bool {
 
 // usesTerminal reports whether the command gets settle's terminal in this run.
 func (c *command) usesTerminal() bool { return c.surroundings.IsInteractive && c.w.Terminal != nil }
+
+// missesTerminal reports whether cmd would read an empty answer, although a person at settle's terminal could type one.
+func (c *command) missesTerminal(cmd *model.Command) bool {
+	if c.w.Terminal == nil || c.isBatch || c.undoneID != "" {
+		return false
+	}
+	return cmd.Stdin == nil && !cmd.InheritsStdin && shell.CallsRead(cmd.Argv)
+}
 
 // startOnTerminal runs the resource's main command, or its undo, on the terminal.
 func (c *command) startOnTerminal(ctx context.Context, cmd model.Command) (model.Exit, error) {

@@ -252,7 +252,7 @@ func (c *command) connectOutput(cmd *model.Command, stage model.Stage) {
 		cmd.Output = stage.Output
 	}
 	if stage.CommandStarts != nil && !c.usesTerminal() { // the terminal announces the command, and gets its output
-		start := model.CommandStart{Output: model.OutputMode(c.log)}
+		start := model.CommandStart{Output: model.OutputMode(c.log), MissesTerminal: c.missesTerminal(cmd)}
 		start.ConnectStdout = func(stream model.StdoutStream) { cmd.Stdout = &stream }
 		for _, p := range c.env {
 			start.Environ = append(start.Environ, p.key+"="+p.value)
