@@ -36,6 +36,8 @@ type app struct {
 
 	logging *joblog.LoggingCommands // nil unless settle disables the logging commands of Azure or TeamCity
 
+	taskOutput *joblog.Passthrough // nil except during settle task
+
 	signals  signals.Handler
 	host     func() (map[string]any, error) // the facts of this machine, found once
 	commands func() *kong.Node              // the whole grammar, for man and completion

@@ -68,6 +68,11 @@ func (l *lender) run(ctx context.Context, id string, cmd model.Command, returns 
 		return key
 	}}
 	t.Stdout, t.Stderr = l.chooseOutputs(id)
+	if p := a.taskOutput; p != nil && t.Stdout == io.Writer(p.Stdout) {
+		var finish func()
+		t.Stdout, finish = p.ConnectInteractive(id, &cmd)
+		defer finish()
+	}
 	exit, err := t.Run(ctx, cmd)
 	if task := l.request.Task; key != nil && task != nil && task.IsAfterLock {
 		return exit, nil // it changes nothing, so its exit status decides

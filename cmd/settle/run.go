@@ -12,6 +12,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/report/publish"
 	"github.com/settle-cm/settle/cmd/internal/run"
 	"github.com/settle-cm/settle/cmd/internal/run/scope"
+	"github.com/settle-cm/settle/model"
 )
 
 // job holds the flags of apply or plan, in one form for both.
@@ -66,6 +67,9 @@ func (a *app) walk(j *job, paths []string) []exit.Ending {
 func (a *app) runManifests(ctx context.Context, j *job, all []*scope.Project) []exit.Ending {
 	o := a.publishOptionsOf(j)
 	o.Titled = len(all) > 1
+	if j.Task != nil && !j.Strict {
+		o.IsUnselected = func(w model.Problem) bool { return isAboutUnselected(all[0], w) }
+	}
 	show := publish.New(o)
 	for _, l := range all {
 		if l.Whole == nil {
@@ -93,6 +97,11 @@ func (a *app) runManifests(ctx context.Context, j *job, all []*scope.Project) []
 		limited, stop := a.signals.Limit(ctx, j.timeout, j.Grace)
 		endings[i] = j.Run(limited, l, publish.Progress{Publisher: show, Current: func() publish.Run { return published(l) }})
 		stop()
+		if damage := a.findDamagedOutput(); damage != nil && endings[i].Refused == nil {
+			endings[i].Refused = damage
+			endings[i].Finish()
+			j.RecordLateError(ctx, l, endings[i])
+		}
 		show.End(l.Redactor.Redact)
 		if blocker == nil && (l.Report.IsUndone() || j.FailFast && (l.Report.ExitCode == exit.Failed || l.Refused != nil)) {
 			blocker = l

@@ -28,6 +28,7 @@ type taskCommand struct {
 
 	File  string `short:"f" placeholder:"FILE" help:"The manifest. Default: the nearest settle.yaml in the checkout."`
 	Force bool   `help:"Run the named commands whatever inputs, creates and refreshonly say. onlyif and unless still decide."`
+	Raw   bool   `help:"Pass on the exact standard output of the named commands, including secrets and commands of a CI runner."`
 	Again bool   `help:"Repeat changes that were undone."`
 	valueFlags
 
@@ -50,6 +51,7 @@ Examples:
     settle task clean test            one after the other
     settle task build --force         although its inputs are unchanged
     settle task release --var tag=v2
+    settle task --raw dump >dump.sql  with no secret hidden in the file
 
 Exits as settle apply does.`
 }
@@ -111,7 +113,7 @@ func (c *taskCommand) run(a *app) []exit.Ending {
 			return a.printRefusal(refused)
 		}
 		j.Selection.Only, j.Task = ids, run.NewTask(l.Whole, ids, c.Force)
-		j.Task.PassesStdin = !terminal.IsTerminal(os.Stdin)
+		j.Task.PassesStdin, j.Task.IsRaw = !terminal.IsTerminal(os.Stdin), c.Raw
 	}
 	all := []*scope.Project{l}
 	j.Prepare(ctx, all)

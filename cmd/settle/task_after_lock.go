@@ -23,6 +23,9 @@ func (a *app) startAfterLock(ctx context.Context, task *run.Task, l *scope.Proje
 	for _, warning := range o.Warnings {
 		a.err.Warn(escape.Text(l.Redactor.Redact(o.ID + ": " + warning)))
 	}
+	if damage := a.findDamagedOutput(); damage != nil {
+		endings = append(endings, a.printRefusal(damage)...)
+	}
 	if o.Status == model.Stable || o.Ignored {
 		return endings
 	}

@@ -14,6 +14,8 @@ type sink struct {
 	kept   *capture                            // shared by the two sinks of a command with a pipe for standard output
 	lines  *splitter                           // nil without Command.Output
 	raw    func(chunk []byte, end bool)        // Command.RawOutput
+
+	original func(chunk []byte) // StdoutStream.Original
 }
 
 // hasListener reports whether the output goes to a function of the caller, which may block.
@@ -21,6 +23,9 @@ func (s *sink) hasListener() bool { return s.lines != nil || s.raw != nil }
 
 // write takes a chunk; the last call has end set.
 func (s *sink) write(p []byte, end bool) {
+	if s.original != nil {
+		s.original(p)
+	}
 	if s.redact != nil {
 		p = s.redact(p, end)
 	}

@@ -51,6 +51,7 @@ func (o *output) connectStdout(c *model.Command) {
 		return
 	}
 	streams := &[2]delayedSink{{sink: newSink(c, o.sink.kept, write)}, {sink: o.sink}}
+	streams[0].sink.original = c.Stdout.Original
 	for i, fd := range []int{o.stdout.fd, o.fd} {
 		_ = syscall.SetNonblock(fd, true) // cannot fail on a pipe of ours
 		if c.Redact != nil {

@@ -20,7 +20,7 @@ type terminalOutputs struct {
 }
 
 // connect opens a pipe for each output that is not a file.
-func (t Terminal) connect(redact model.Redactor) (*terminalOutputs, error) {
+func (t Terminal) connect(c *model.Command) (*terminalOutputs, error) {
 	o := &terminalOutputs{}
 	for i, w := range []io.Writer{t.Stdout, t.Stderr} {
 		if file, ok := w.(*os.File); ok {
@@ -28,7 +28,11 @@ func (t Terminal) connect(redact model.Redactor) (*terminalOutputs, error) {
 			continue
 		}
 		if i == 0 || t.Stdout != t.Stderr {
-			pipe, err := newRedactingPipe(w, redact)
+			var original func([]byte)
+			if i == 0 && c.Stdout != nil {
+				original = c.Stdout.Original
+			}
+			pipe, err := newRedactingPipe(w, c.Redact, original)
 			if err != nil {
 				o.finish()
 				return nil, err
@@ -62,7 +66,8 @@ type redactingPipe struct {
 	done     chan bool // gets whether the copy has ended before the output did
 }
 
-func newRedactingPipe(to io.Writer, redact model.Redactor) (*redactingPipe, error) {
+// newRedactingPipe starts the copy. original is as in model.StdoutStream. redact and original may be nil.
+func newRedactingPipe(to io.Writer, redact model.Redactor, original func([]byte)) (*redactingPipe, error) {
 	read, write, err := newPipe()
 	if err != nil {
 		return nil, err
@@ -74,7 +79,12 @@ func newRedactingPipe(to io.Writer, redact model.Redactor) (*redactingPipe, erro
 		filter = redact()
 	}
 	go func() {
-		isHeld := p.copyTo(func(data []byte) { _, _ = to.Write(filter(data, false)) }) // the writer keeps its own errors
+		isHeld := p.copyTo(func(data []byte) {
+			if original != nil {
+				original(data)
+			}
+			_, _ = to.Write(filter(data, false)) // the writer keeps its own errors
+		})
 		_, _ = to.Write(filter(nil, true))
 		p.done <- isHeld
 	}()

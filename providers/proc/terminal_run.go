@@ -19,7 +19,8 @@ import (
 const terminalPace = 20 * time.Millisecond
 
 // Run runs a command with settle's standard input, and restores the terminal's mode afterwards. It ends the command and
-// returns errors as the function Run does. It keeps no output, and ignores the fields of c for input, output and the user.
+// returns errors as the function Run does. It keeps no output, and ignores the fields of c for input, output and the user,
+// except for Stdout.Original if standard output gets a pipe.
 func (t Terminal) Run(ctx context.Context, c model.Command) (model.Exit, error) {
 	if ctx.Err() != nil {
 		return model.Exit{}, &Interrupted{context.Cause(ctx)}
@@ -32,7 +33,7 @@ func (t Terminal) Run(ctx context.Context, c model.Command) (model.Exit, error) 
 		return model.Exit{}, &StartError{"cannot start another process: " + err.Error(), err}
 	}
 	defer wake.release()
-	outputs, err := t.connect(c.Redact)
+	outputs, err := t.connect(&c)
 	if err != nil {
 		return model.Exit{}, &StartError{"cannot start another process: " + err.Error(), err}
 	}

@@ -21,6 +21,11 @@ type Task struct {
 	Force bool
 
 	PassesStdin bool // the commands in Named inherit settle's standard input
+	IsRaw       bool // --raw
+
+	// HasDamagedOutput reports whether settle has altered the binary output of a command. No further name runs then,
+	// because it might delete what the output was meant to save. It may be nil.
+	HasDamagedOutput func() bool
 
 	AfterLock   *AfterLock // set by the run if the last name has to start after the lock is released
 	IsAfterLock bool       // set by the caller when it starts AfterLock
@@ -104,6 +109,9 @@ func (r *run) takeTurn(ctx context.Context, name string, isLast bool) bool {
 		}
 		r.turnResults[o.ID] = mergeTurns(r.turnResults[o.ID], o)
 		hasSucceeded = hasSucceeded && !o.Blocks()
+	}
+	if r.Task.HasDamagedOutput != nil && r.Task.HasDamagedOutput() {
+		return false
 	}
 	if hasSucceeded && r.Task.AfterLock == nil {
 		r.show.Explain(r.explainIdle())

@@ -80,10 +80,44 @@ func testTaskWorkflow(t *testing.T, p *project, workflow string) {
 	p.commit("pages/home.txt", "Hello, TODO\n")
 	p.act(workflow, push).mustFail("exec#lint failed")
 	p.commit("pages/home.txt", "Hello\n")
-	output := regexp.MustCompile(`exec#test \| \S*Hello`) // a colour code precedes the text
+	output := regexp.MustCompile(`(?m)\| (\S+m)?Hello\r?$`) // act's prefix may end with a colour code
 	if r := p.act(workflow, push).mustPass(); !output.MatchString(r.log) {
 		t.Errorf("the log lacks the output of exec#test:\n%s", r.log)
 	}
+	testTaskStreams(t, p, workflow)
+}
+
+// streamTasks continues the manifest of tasks.md. The page that testTaskStreams adds looks like a workflow command.
+const streamTasks = `
+      - pack: {command: tar cf - pages, on_request: true}
+      - show: {command: cat pages/commands.txt, on_request: true}
+`
+
+// streamSteps continues the workflow of tasks.md.
+const streamSteps = `
+      - run: |
+          set -o pipefail
+          v=$(settle task -q test)
+          echo "$v" >/srv/target/substituted
+          settle task test | tr a-z A-Z >/srv/target/piped
+          settle task pack >/srv/target/got.tar
+          tar cf /srv/target/want.tar pages
+        shell: bash
+      - id: show
+        run: settle task show
+      - run: echo "[${{ steps.show.outputs.injected }}]" >/srv/target/injected
+`
+
+// testTaskStreams checks that a step gets the standard output of a task, and that the runner obeys no command in it.
+func testTaskStreams(t *testing.T, p *project, workflow string) {
+	t.Helper()
+	p.commit("settle.yaml", strings.TrimRight(findBlock(t, "tasks.md", "name: website").text, "\n")+streamTasks)
+	p.commit("pages/commands.txt", "text\n::set-output name=injected::yes\n##[set-output name=injected]yes\n")
+	r := p.act(strings.TrimRight(workflow, "\n")+streamSteps, push).mustPass()
+	p.check(r, "the value in a substitution", `test "$(cat substituted)" = Hello`)
+	p.check(r, "the output in a pipe", `test "$(cat piped)" = HELLO`)
+	p.check(r, "an exact archive", "cmp got.tar want.tar")
+	p.check(r, "the runner to obey no command", `test "$(cat injected)" = '[]'`)
 }
 
 // testPushApplies is the test for each workflow that has no test of its own.

@@ -37,3 +37,38 @@ exit 3
 	x.types(`echo areas=$(grep -c '\[?7[l]' bytes)`)
 	x.sees("areas=0")
 }
+
+func TestNoteBeforeAPromptWithoutATerminal(t *testing.T) {
+	const note = "note: exec#ask: it calls read, but has no terminal"
+	d := startDesk(t, `
+- ask: {command: 'echo asking; read -r name; test -e tried || ! touch tried', tries: 2}
+- batch: {command: 'read -r name || true', interactive: false}
+- fed: {command: read -r name, stdin: "text\n"}
+- loop: {command: 'while read -r line; do :; done'}
+- typed: {command: 'true || read -r name', interactive: true}`)
+	d.runs("settle task -q ask")
+	screen := d.sees("exit=0")
+	if at := strings.Index(screen, note); at < 0 || at > strings.Index(screen, "asking") || strings.Count(screen, note) > 1 {
+		t.Errorf("want one note before the output:\n%s", screen)
+	}
+	d.runs("settle apply -q --only ask")
+	d.sees(note, "interactive: true", "exit=0")
+	d.runs("settle task batch fed loop typed && echo x | settle task ask && CI=true settle task ask && settle plan")
+	if screen := d.sees("exit=0"); strings.Contains(screen, "calls read") {
+		t.Errorf("want no note:\n%s", screen)
+	}
+}
+
+func TestRedirectedOutputOfAnInteractiveTask(t *testing.T) {
+	d := startDesk(t, `
+- text: {command: 'echo "a $WORD"', interactive: true, environment: {WORD: "${var.word}"}}
+- binary: {command: 'printf "\0%s" "$WORD"', interactive: true, unchanged: true, environment: {WORD: "${var.word}"}}`)
+	d.runs("settle task -q text >got")
+	d.sees("note: exec#text: settle has altered its standard output", "exit=0")
+	d.has("got", "a ***\n")
+	d.runs("settle task binary >got")
+	d.sees("settle: exec#binary: settle has damaged its binary output", "exit=1")
+	d.runs("settle task --raw binary >got")
+	d.sees("exit=0")
+	d.has("got", "\x00correct-horse")
+}

@@ -18,9 +18,32 @@ type LoggingCommands struct {
 // Escape writes the second # of each prefix as \u0023, which keeps the value of a JSON document.
 func (l *LoggingCommands) Escape(text []byte) []byte {
 	for _, prefix := range l.Prefixes {
-		text = bytes.ReplaceAll(text, []byte(prefix), []byte(`#\u0023`+prefix[2:]))
+		text = escapePrefix(text, prefix)
 	}
 	return text
+}
+
+// escapeData is Escape for a task's standard output. It leaves ##[ as it is unless a name follows. l may be nil.
+func (l *LoggingCommands) escapeData(text []byte) []byte {
+	if l == nil {
+		return text
+	}
+	size := len(text)
+	for _, prefix := range l.Prefixes {
+		if prefix == bracketPrefix {
+			text = escapeBracketCommands(text, `#\u0023`)
+		} else if bytes.Contains(text, []byte(prefix)) {
+			text = escapePrefix(text, prefix)
+		}
+	}
+	if len(text) != size {
+		l.wasPrinted.Store(true)
+	}
+	return text
+}
+
+func escapePrefix(text []byte, prefix string) []byte {
+	return bytes.ReplaceAll(text, []byte(prefix), []byte(`#\u0023`+prefix[2:]))
 }
 
 // WasPrinted reports whether the printed output of a command had a logging command. A diff or a command line does not

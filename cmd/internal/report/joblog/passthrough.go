@@ -8,7 +8,6 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/report/escape"
 	"github.com/settle-cm/settle/cmd/internal/report/terminal"
 	"github.com/settle-cm/settle/model"
-	"github.com/settle-cm/settle/providers/proc"
 )
 
 // Passthrough shows the output of commands as make does: at once, and unchanged except for secrets. A named command's
@@ -19,6 +18,11 @@ type Passthrough struct {
 	Stdout    *terminal.Stream
 	IsOneFile bool                 // Console and Stdout are the same terminal, file or pipe
 	IsNamed   func(id string) bool // reports whether a command is named, or a member of a named group
+
+	IsRaw bool   // --raw: Stdout gets the exact bytes
+	InCI  bool   // the job log shows everything but the standard output of the named commands
+	Data  *Data  // nil unless Stdout is a file or a pipe of its own
+	Guard *Guard // nil unless a CI runner may read Stdout
 
 	Quiet       bool        // announce nothing, and show only the output of the named commands
 	StripColors bool        // remove the colours from lines with a prefix
@@ -59,25 +63,30 @@ func (u *usage) share(other *usage) {
 // If Stdout has lost its reader, a named command gets SIGPIPE, as in a shell pipeline. With mustFinish, its output is dropped
 // instead.
 func (p *Passthrough) Start(id string, start model.CommandStart, mustFinish bool) func(chunk []byte, end bool) {
-	isNamed := p.IsNamed(id)
-	isShown := start.Output != model.OutputNever && (isNamed || !p.Quiet)
+	isNamed, showsAll := p.IsNamed(id), !p.Quiet && !p.InCI
+	isShown := start.Output != model.OutputNever && (isNamed || showsAll)
 	a := &shownAttempt{id: id, number: 1}
-	a.console.isUsed, a.stdout.isUsed = isShown || !p.Quiet, isShown && isNamed
+	a.console.isUsed, a.stdout.isUsed = isShown || showsAll, isShown && isNamed
 	p.register(a)
-	if !p.Quiet {
+	if showsAll {
 		p.announce(a)
 	}
 	if !isShown {
+		p.noteHiddenRaw(a, isNamed)
 		return nil
 	}
 	if isNamed {
-		write := p.newStdoutWriter(a)
-		start.ConnectStdout(model.StdoutStream{HasStderr: p.IsOneFile, Write: func(chunk []byte, end bool) bool {
-			write(chunk, end)
-			return mustFinish || p.hasStdoutReader()
-		}})
+		start.ConnectStdout(p.newStdoutStream(a, mustFinish))
 	}
-	return p.newConsoleWriter(a, p.Console.Stream)
+	return p.newWriter(a, &a.console, p.Console.LinePrefix(id), p.newConsoleEmitter(p.Console.Stream)).write
+}
+
+// noteHiddenRaw says, also under -q, why --raw passes on nothing for a command whose output is hidden.
+func (p *Passthrough) noteHiddenRaw(a *shownAttempt, isNamed bool) {
+	if p.IsRaw && isNamed && a.number == 1 {
+		p.Console.PrintText("note: " + escape.Text(a.id) + ": --raw passes on none of its output, " +
+			"because it has sensitive: true or logoutput: false")
+	}
 }
 
 // register numbers a, and records which running commands it overlaps.
@@ -110,59 +119,6 @@ func (p *Passthrough) announce(a *shownAttempt) {
 // Console, so Stdout alone would not notice that the reader is gone.
 func (p *Passthrough) hasStdoutReader() bool {
 	return p.Stdout.IsWritable() && (!p.IsOneFile || p.Console.IsWritable())
-}
-
-// newConsoleWriter returns the function for output that appears between settle's own lines. to is as in Console.PrintRaw.
-func (p *Passthrough) newConsoleWriter(a *shownAttempt, to *terminal.Stream) func(chunk []byte, end bool) {
-	return p.newWriter(a, &a.console, p.Console.LinePrefix(a.id), func(text []byte, hasPrefix bool) {
-		if hasPrefix {
-			_, _ = p.Console.Write(text) // a Stream never fails
-		} else {
-			p.Console.PrintRaw(to, text)
-		}
-	})
-}
-
-// newStdoutWriter returns the function for the standard output of a named command.
-func (p *Passthrough) newStdoutWriter(a *shownAttempt) func(chunk []byte, end bool) {
-	if p.IsOneFile {
-		return p.newConsoleWriter(a, p.Stdout)
-	}
-	return p.newWriter(a, &a.stdout, escape.Text(a.id)+" | ", func(text []byte, hasPrefix bool) {
-		p.stdoutMu.Lock()
-		defer p.stdoutMu.Unlock()
-		if hasPrefix && p.isStdoutMidLine {
-			p.Stdout.WriteRaw([]byte{'\n'})
-		}
-		p.Stdout.WriteRaw(text)
-		p.isStdoutMidLine = text[len(text)-1] != '\n'
-	})
-}
-
-// newWriter returns a function that redacts one stream, and passes it to emit: unchanged, or as whole lines with prefix once
-// u is shared. emit never gets an empty text.
-func (p *Passthrough) newWriter(a *shownAttempt, u *usage, prefix string, emit func([]byte, bool)) func([]byte, bool) {
-	var lines []byte
-	split := proc.SplitLines(func(line []byte) {
-		line = p.Secrets.RedactLine(line)
-		if p.StripColors {
-			line = []byte(escape.StripColorsOfRedacted(string(line)))
-		}
-		lines = append(escape.AppendColoredLine(append(lines, prefix...), line), '\n')
-	})
-	filter := p.Secrets.Stream()
-	return func(chunk []byte, end bool) {
-		text, hasPrefix := filter(chunk, end), u.isShared.Load()
-		if hasPrefix {
-			lines = lines[:0]
-			split(text, end)
-			text = lines
-		}
-		if len(text) > 0 {
-			a.hasPrinted.Store(true)
-			emit(text, hasPrefix)
-		}
-	}
 }
 
 // Finish records that a resource has finished. It does nothing if p is nil.

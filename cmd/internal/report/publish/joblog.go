@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/redact"
+	"github.com/settle-cm/settle/cmd/internal/report/escape"
 	"github.com/settle-cm/settle/cmd/internal/report/joblog"
 	"github.com/settle-cm/settle/cmd/internal/runinfo"
 	"github.com/settle-cm/settle/model"
@@ -21,6 +22,9 @@ func (p *Publisher) openJobLog() {
 		Console: p.Err, Options: p.JobLog, IsGitHub: p.pipeline.system == "github", StripColors: p.StripColors,
 		Logging: p.Logging,
 	}
+	if p.Task != nil {
+		p.prepareTask()
+	}
 	if p.pipeline.system == "gitlab" && !p.Quiet {
 		p.printer.Sections = &joblog.Sections{Console: p.Err}
 	}
@@ -37,9 +41,25 @@ func isExec(id string) bool { return strings.HasPrefix(id, "exec#") }
 // receives the output.
 func (p *Publisher) startCommand(n int, start model.CommandStart) func(chunk []byte, end bool) {
 	p.EnvironSecrets.Add(redact.ListEnvironSecrets(start.Environ)...)
+	if start.MissesTerminal {
+		p.noteEmptyAnswer(p.run.Manifest.Resources[n].ID())
+	}
 	if p.Task != nil {
 		return p.startTaskCommand(n, start)
 	}
+	return p.startInJobLog(n, start)
+}
+
+// noteEmptyAnswer says once, also under -q, that a command which is about to start will not wait for an answer.
+func (p *Publisher) noteEmptyAnswer(id string) {
+	if _, isNoted := p.unanswered.LoadOrStore(id, true); !isNoted {
+		p.Err.PrintText("note: " + escape.Text(id) + ": it calls read, but has no terminal, so the answer is empty; " +
+			"write interactive: true to type one, or interactive: false to silence this note")
+	}
+}
+
+// startInJobLog is startCommand for the output that the job log shows.
+func (p *Publisher) startInJobLog(n int, start model.CommandStart) func(chunk []byte, end bool) {
 	return p.recorder.Start(p.run.Manifest.Resources[n].ID(), start.Output, func(e runinfo.LogEntry) {
 		// Whole secrets are already redacted. This second pass catches a path that ends inside a secret, a partly hidden
 		// secret, and a value that a failed command printed before masking it.

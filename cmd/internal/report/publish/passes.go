@@ -52,7 +52,7 @@ func (p *Publisher) beginWalk(m *model.Manifest) {
 		p.separateReports()
 		p.print(p.pipeline.EscapeText(p.text.Take()))
 	}
-	p.PrintEarly(p.run.Report.Redacted(p.redact).Warnings)
+	p.PrintEarly(p.omitUnselected(p.run.Report.Redacted(p.redact).Warnings))
 	p.progress.Begin(len(m.Resources))
 }
 

@@ -86,12 +86,12 @@ func (p *Pipeline) EscapeJSON(doc []byte) []byte {
 // end is called when all manifests have been run. Annotations follow a report in
 // text form on standard output. With other formats they go to standard error, and so
 // they do after a fence: the runner reads the two streams in any order, and may still be inside it.
-func (p *Pipeline) end(reports []model.Report, summary func() []byte, asText bool, print func([]byte)) {
+func (p *Pipeline) end(reports []model.Report, summary func() []byte, isOnStdout bool, print func([]byte)) {
 	if p.system != "github" {
 		return
 	}
 	p.console.WriteCommand(nil)
-	if asText && !p.console.HasFenced() {
+	if isOnStdout && !p.console.HasFenced() {
 		p.annotate(reports, print)
 	} else {
 		p.annotate(reports, p.console.WriteCommand)

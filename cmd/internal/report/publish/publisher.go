@@ -46,7 +46,9 @@ type Options struct {
 
 	Logging *joblog.LoggingCommands // nil unless Err disables the logging commands of Azure or TeamCity
 
-	Task *joblog.Passthrough // for settle task outside CI, it gets the output of commands in place of the job log; else nil
+	Task *joblog.Passthrough // for settle task, it gets the output of commands that the job log does not; else nil
+	// IsUnselected reports whether a warning of settle task is about a resource that does not run. It may be nil.
+	IsUnselected func(model.Problem) bool
 
 	Masks          *redact.Set // the values that commands have masked; may be nil
 	EnvironSecrets *redact.Set // hidden only in what people read; may be nil
@@ -73,6 +75,8 @@ type Publisher struct {
 	printed  bool                // a report in text form is on standard output
 	text     *render.RunningText // of the run; nil when its table is printed at the end
 	reports  []*model.Report
+
+	unanswered sync.Map // the ids that noteEmptyAnswer has named
 
 	run   Run // the one between Begin and End
 	since time.Time
@@ -292,6 +296,7 @@ func (p *Publisher) End(redactDeclared func(string) string) {
 	}
 	p.writeEvent(runinfo.Event{Type: runinfo.EventRunFinished, Report: r})
 	shown := p.EnvironSecrets.RedactReport(*r)
+	shown.Warnings = p.omitUnselected(shown.Warnings)
 	PrintProblems(p.Err, &shown, p.Quiet)
 	p.reports = append(p.reports, r)
 	if p.Output == "text" {
@@ -324,7 +329,7 @@ func (p *Publisher) textOptions() render.Options {
 	return render.Options{
 		Verbose: p.Verbose, Quiet: p.Quiet, Color: p.Color, Titled: p.Titled, JoinsConverged: p.JoinsConverged,
 		Excerpts: p.Columns > 0, Columns: p.Columns, ASCII: terminal.IsASCII(os.Getenv), Durations: p.JobLog.InCI, Printed: p.Printed,
-		OmitsLoggedOutput: p.Task != nil,
+		OmitsLoggedOutput: p.Task != nil, OmitsSuccess: p.isTerseTask(),
 	}
 }
 
@@ -363,7 +368,8 @@ func (p *Publisher) Close() {
 		p.print(p.pipeline.EscapeJSON(render.JSON(all, render.Options{})))
 	}
 	all = p.EnvironSecrets.RedactReports(all)
-	p.pipeline.end(all, func() []byte { return render.Markdown(all, render.Options{}) }, p.Output == "text", p.print)
+	isOnStdout := p.Output == "text" && p.Task == nil
+	p.pipeline.end(all, func() []byte { return render.Markdown(all, render.Options{}) }, isOnStdout, p.print)
 }
 
 func (p *Publisher) allReports() []model.Report {

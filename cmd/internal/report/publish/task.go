@@ -8,14 +8,59 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// startTaskCommand is startCommand for settle task outside CI.
+// prepareTask connects p.Task to the pipeline.
+func (p *Publisher) prepareTask() {
+	p.Err.ReplaceFence()
+	if g := p.Task.Guard; g != nil {
+		g.System, g.Logging, g.Redact = p.pipeline.system, p.Logging, p.redactForPeople
+	}
+}
+
+// startTaskCommand is startCommand for settle task.
 func (p *Publisher) startTaskCommand(n int, start model.CommandStart) func(chunk []byte, end bool) {
 	// Declared secrets and masks are replaced first. So if a token is user:SECRET@host, the output has user:***@host.
 	for _, token := range redact.ListEnvironSecrets(slices.Concat(os.Environ(), start.Environ)) {
 		p.EnvironSecrets.Add(p.redact(token))
 	}
-	p.progress.AllowSilence(n)
 	r := &p.run.Manifest.Resources[n]
 	isCloser := r.Pair != nil && r.Pair.Closer == r.ID()
-	return p.Task.Start(r.ID(), start, isCloser)
+	if !p.JobLog.InCI {
+		p.progress.AllowSilence(n)
+		return p.Task.Start(r.ID(), start, isCloser)
+	}
+	writeLog := p.startInJobLog(n, start)
+	p.Err.Flush() // GitLab's section has to open before the command writes to the other stream
+	start.ConnectStdout = p.watchStdout(n, start.ConnectStdout)
+	p.Task.Start(r.ID(), start, isCloser)
+	return writeLog
+}
+
+// watchStdout wraps connect so that standard output counts as a sign of life of resource n. Unless that stream is certainly
+// the log, the log still says that the command runs, because some services cancel a silent job.
+func (p *Publisher) watchStdout(n int, connect func(model.StdoutStream)) func(model.StdoutStream) {
+	record := p.progress.HadHiddenOutput
+	if p.Task.IsOneFile {
+		record = p.progress.HadOutput
+	}
+	return func(stream model.StdoutStream) {
+		write := stream.Write
+		stream.Write = func(chunk []byte, end bool) bool {
+			if len(chunk) > 0 {
+				record(n)
+			}
+			return write(chunk, end)
+		}
+		connect(stream)
+	}
+}
+
+// isTerseTask reports whether the text leaves out what the user of a task runner does not need to read.
+func (p *Publisher) isTerseTask() bool { return p.Task != nil && !p.JobLog.InCI && !p.Verbose }
+
+// omitUnselected returns the warnings that the text shows. An alert stays, because it may not appear again.
+func (p *Publisher) omitUnselected(warnings []model.Problem) []model.Problem {
+	if p.IsUnselected == nil || !p.isTerseTask() {
+		return warnings
+	}
+	return slices.DeleteFunc(slices.Clone(warnings), func(w model.Problem) bool { return !w.IsAlert && p.IsUnselected(w) })
 }

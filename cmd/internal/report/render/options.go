@@ -14,6 +14,7 @@ type Options struct {
 	Durations bool // each exec whose command has run has a row with its duration, also if nothing has changed
 
 	OmitsLoggedOutput bool // the details of a failure do not mention output that was printed while the command ran
+	OmitsSuccess      bool // a command that has succeeded gets no row, and a run with only successes gets no summary
 
 	Printed map[string]bool // the warnings that were printed before the run, by their String
 

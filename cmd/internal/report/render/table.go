@@ -64,10 +64,17 @@ func isListed(o *model.ResourceReport, opts Options) bool {
 	switch {
 	case opts.Quiet:
 		return isUnresolved(o)
+	case opts.OmitsSuccess && o.Type == "exec" && isPlainSuccess(o):
+		return false
 	case o.Status == model.Stable:
 		return opts.Verbose || o.Brief.IsBuild || o.Brief.IsIdle || showsDuration(o, opts)
 	}
 	return opts.Verbose || !fold.IsInSync(o)
+}
+
+// isPlainSuccess reports whether a resource has succeeded or was up to date, and no guard holds back its refresh.
+func isPlainSuccess(o *model.ResourceReport) bool {
+	return o.Status == model.Changed || o.Status == model.Stable && !(o.Has(model.CauseOwed) && o.Has(model.CauseGuard))
 }
 
 // foldKey returns the key that rows share which may be folded: their status and

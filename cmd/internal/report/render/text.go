@@ -86,7 +86,7 @@ func (t *textReport) results(r *model.Report) {
 	t.slowest(r)
 	t.failures(r)
 	t.undo(r)
-	if r.IsTask && r.Summary.Total == 0 && owedText(r)+checkCounts(r) == "" { // its only command starts after the lock
+	if t.omitsSummary(r) {
 		return
 	}
 	summary := summaryLine(r)
@@ -95,6 +95,19 @@ func (t *textReport) results(r *model.Report) {
 		summary += stateText(r)
 	}
 	t.line("%s", t.paint(bold+outcomeColor(r), wrapCounts(summary, t.Columns)))
+}
+
+// omitsSummary reports whether the summary of a task would say nothing that the reader lacks.
+func (t *textReport) omitsSummary(r *model.Report) bool {
+	switch {
+	case !r.IsTask || owedText(r)+checkCounts(r) != "":
+		return false
+	case r.Summary.Total == 0: // its only command starts after the lock
+		return true
+	case !t.OmitsSuccess || r.ExitCode != 0 || r.Undo != nil:
+		return false
+	}
+	return r.Summary.Count[model.Changed]+r.Summary.Count[model.Stable] == r.Summary.Total
 }
 
 // maxBlocks is how many failures are shown with their details without -v. Further ones get

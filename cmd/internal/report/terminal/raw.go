@@ -40,6 +40,9 @@ func (c *Console) PrintRaw(to *Stream, p []byte) {
 	}
 	lastLine := bytes.LastIndexByte(p, '\n') + 1
 	c.isMidLine = c.isMidLine && lastLine == 0 || hasText(p[lastLine:])
+	if c.fence.begin != "" && lastLine < len(p) { // after a colour code, GitHub would print a mask instead of obeying it
+		c.isMidLine = true
+	}
 }
 
 // hasText reports whether p has more than colour codes. Many programs reset the colour after their last newline.

@@ -51,7 +51,7 @@ func (s *Stream) Write(p []byte) (int, error) {
 		s.buffered = s.fence.open(s.buffered)
 	}
 	s.writeBuffer()
-	s.write(p)
+	s.write(s.fence.escape(p))
 	return len(p), nil
 }
 
@@ -70,7 +70,11 @@ func (s *Stream) WriteCommand(p []byte) {
 func (s *Stream) Buffer(add func(buffered []byte) []byte) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	start := len(s.buffered)
 	s.buffered = add(s.fence.open(s.buffered))
+	if s.fence.isReplaced {
+		s.buffered = append(s.buffered[:start], s.fence.escape(s.buffered[start:])...)
+	}
 	switch {
 	case len(s.buffered) >= bufferSize:
 		s.writeBuffer()
@@ -153,6 +157,15 @@ func (s *Stream) SetFence(begin, end string) {
 	}
 }
 
+// ReplaceFence makes a stream with a fence escape the pipeline's commands instead. GitHub's runner has one stop state for
+// both streams, so a fence here would also turn off the annotations that a command prints to standard output.
+func (s *Stream) ReplaceFence() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.buffered = s.fence.close(s.buffered)
+	s.fence.isReplaced = s.fence.begin != ""
+}
+
 // HasFenced reports whether the fence was ever opened.
 func (s *Stream) HasFenced() bool {
 	s.mu.Lock()
@@ -166,11 +179,20 @@ type fence struct {
 	begin, end string
 	isOpen     bool
 	wasOpen    bool
+	isReplaced bool // see ReplaceFence
+}
+
+// escape returns text without commands if the fence is replaced, and otherwise as it is.
+func (f *fence) escape(text []byte) []byte {
+	if f.isReplaced {
+		return render.EscapeCommands(text)
+	}
+	return text
 }
 
 // open appends the first line of the fence, unless it is open.
 func (f *fence) open(b []byte) []byte {
-	if f.isOpen || f.begin == "" {
+	if f.isOpen || f.begin == "" || f.isReplaced {
 		return b
 	}
 	f.isOpen, f.wasOpen = true, true

@@ -1,0 +1,159 @@
+package joblog
+
+import (
+	"io"
+
+	"github.com/settle-cm/settle/cmd/internal/report/escape"
+	"github.com/settle-cm/settle/cmd/internal/report/render"
+	"github.com/settle-cm/settle/cmd/internal/report/terminal"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/providers/proc"
+)
+
+// emitter writes a text that is not empty. With hasPrefix, the text consists of whole lines that have their prefix.
+type emitter func(text []byte, hasPrefix bool)
+
+// writer redacts one stream of an attempt, and emits it: unchanged, or as whole lines with a prefix once usage is shared.
+type writer struct {
+	attempt *shownAttempt
+	usage   *usage
+	emit    emitter
+
+	filters    []func(chunk []byte, end bool) []byte
+	split      func(chunk []byte, end bool) // appends to lines
+	lines      []byte
+	comparison *comparison // nil unless the stream goes to Passthrough.Data
+}
+
+func (p *Passthrough) newWriter(a *shownAttempt, u *usage, prefix string, emit emitter) *writer {
+	w := &writer{attempt: a, usage: u, emit: emit, filters: []func([]byte, bool) []byte{p.Secrets.Stream()}}
+	w.split = proc.SplitLines(func(line []byte) { w.lines = p.appendLine(w.lines, prefix, line) })
+	return w
+}
+
+// appendLine appends a line with its prefix. An annotation gets none, because GitHub would not recognise it.
+func (p *Passthrough) appendLine(lines []byte, prefix string, line []byte) []byte {
+	line = p.Secrets.RedactLine(line)
+	if p.Guard != nil && p.Guard.System == "github" {
+		if annotation, ok := render.PassAnnotation(string(line)); ok {
+			return append(lines, annotation...)
+		}
+	}
+	if p.StripColors {
+		line = []byte(escape.StripColorsOfRedacted(string(line)))
+	}
+	return append(escape.AppendColoredLine(append(lines, prefix...), line), '\n')
+}
+
+func (w *writer) write(text []byte, end bool) {
+	for _, filter := range w.filters {
+		text = filter(text, end)
+	}
+	hasPrefix := w.usage.isShared.Load()
+	if c := w.comparison; c != nil {
+		c.redacted.add(text)
+		c.hasPrefix = c.hasPrefix || hasPrefix && len(text) > 0
+	}
+	if hasPrefix {
+		w.lines = w.lines[:0]
+		w.split(text, end)
+		text = w.lines
+	}
+	if len(text) > 0 {
+		w.attempt.hasPrinted.Store(true)
+		w.emit(text, hasPrefix)
+	}
+}
+
+// newStdoutStream returns the receiver for the standard output of a named command. mustFinish is as in Start.
+func (p *Passthrough) newStdoutStream(a *shownAttempt, mustFinish bool) model.StdoutStream {
+	wantsMore := func() bool { return mustFinish || p.hasStdoutReader() }
+	if p.IsRaw {
+		return model.StdoutStream{Write: func([]byte, bool) bool { return wantsMore() }, Original: func(chunk []byte) {
+			if len(chunk) > 0 {
+				a.hasPrinted.Store(true)
+				p.writeRaw(chunk)
+			}
+		}}
+	}
+	var c comparison
+	stream := model.StdoutStream{HasStderr: p.IsOneFile}
+	w := p.newStdoutWriter(a, &c)
+	if p.Data != nil {
+		w.comparison, stream.Original = &c, c.addOriginal
+	}
+	stream.Write = func(chunk []byte, end bool) bool {
+		w.write(chunk, end)
+		if end {
+			p.Data.check(a.id, &c)
+		}
+		return wantsMore()
+	}
+	return stream
+}
+
+// newStdoutWriter returns the writer for Stdout. It records in c whether Guard has altered the text.
+func (p *Passthrough) newStdoutWriter(a *shownAttempt, c *comparison) *writer {
+	u, prefix, emit := &a.stdout, escape.Text(a.id)+" | ", emitter(p.emitToStdout)
+	if p.IsOneFile {
+		u, prefix, emit = &a.console, p.Console.LinePrefix(a.id), p.newConsoleEmitter(p.Stdout)
+	}
+	w := p.newWriter(a, u, prefix, func(text []byte, hasPrefix bool) {
+		p.stdoutMu.Lock()
+		defer p.stdoutMu.Unlock()
+		if p.Guard != nil { // after the prefix is added, which drops colours and so may join the halves of a command
+			size := len(text)
+			text = p.Guard.filter(text)
+			c.isEscaped = c.isEscaped || len(text) != size
+		}
+		emit(text, hasPrefix)
+	})
+	if p.Guard != nil {
+		w.filters = append(w.filters, p.Guard.newLineFilter())
+	}
+	return w
+}
+
+// emitToStdout is the emitter for a Stdout that is not Console's file. It needs stdoutMu.
+func (p *Passthrough) emitToStdout(text []byte, hasPrefix bool) {
+	if hasPrefix && p.isStdoutMidLine {
+		p.Stdout.WriteRaw([]byte{'\n'})
+	}
+	p.Stdout.WriteRaw(text)
+	p.isStdoutMidLine = text[len(text)-1] != '\n'
+}
+
+// newConsoleEmitter returns the emitter for output that appears between settle's own lines. to is as in Console.PrintRaw.
+func (p *Passthrough) newConsoleEmitter(to *terminal.Stream) emitter {
+	return func(text []byte, hasPrefix bool) {
+		if hasPrefix {
+			p.Console.WriteCommand(text) // Write would escape the annotations that Guard has left
+		} else {
+			p.Console.PrintRaw(to, text)
+		}
+	}
+}
+
+// writeRaw writes to Stdout for --raw.
+func (p *Passthrough) writeRaw(chunk []byte) {
+	if p.IsOneFile {
+		p.Console.PrintRaw(p.Stdout, chunk)
+	} else {
+		p.Stdout.WriteRaw(chunk)
+	}
+}
+
+// ConnectInteractive applies --raw or Data to a named command that has the terminal, but whose standard output is
+// redirected. It returns the writer for the redacted output, and a function to call when the command has ended.
+func (p *Passthrough) ConnectInteractive(id string, cmd *model.Command) (stdout io.Writer, finish func()) {
+	switch {
+	case p.IsRaw:
+		cmd.Stdout = &model.StdoutStream{Original: p.writeRaw}
+		return io.Discard, func() {}
+	case p.Data == nil:
+		return p.Stdout, func() {}
+	}
+	c := &comparison{}
+	cmd.Stdout = &model.StdoutStream{Original: c.addOriginal}
+	return io.MultiWriter(&c.redacted, p.Stdout), func() { p.Data.check(id, c) }
+}
