@@ -114,6 +114,9 @@ func Compact(records []Record, boot string) []Record {
 	}
 	ended := map[string]bool{}
 	for _, record := range slices.Backward(records) {
+		if record.Kind == RecordForget && !ended[last] { // LastChange counts the forgets after that run
+			short = append(short, record)
+		}
 		if !kept[record.Run] || record.Kind != RecordRun && record.Kind != RecordDone || ended[record.Run] {
 			continue
 		}

@@ -72,3 +72,23 @@ func TestHistoryKeepsFiftyOfEachSort(t *testing.T) {
 		t.Errorf("%d runs, %q to %q; want 100, c70 to x119", len(runs), runs[0].Run, runs[len(runs)-1].Run)
 	}
 }
+
+// A saved plan stores LastChange, so compaction must neither void a plan nor make a void plan valid.
+func TestCompactionKeepsTheLastChange(t *testing.T) {
+	t.Parallel()
+	forget := Record{Kind: RecordForget, ID: "exec#a"}
+	failed, converged := ended("r1", 1, 1, 0), ended("r2", 0, 2, 0)
+	for _, row := range []struct {
+		records []Record
+		want    string
+	}{
+		{[]Record{failed, forget, converged}, "r1+1"},
+		{[]Record{forget, failed, converged, forget, forget}, "r1+2"},
+		{[]Record{forget, failed, converged}, "r1+0"},
+		{[]Record{forget, converged}, "+1"},
+	} {
+		if got := LastChange(Compact(row.records, "")); got != row.want {
+			t.Errorf("%s becomes %s", row.want, got)
+		}
+	}
+}

@@ -88,6 +88,9 @@ func TestAShorterJournalSaysTheSame(t *testing.T) {
 			t.Fatalf("seed %d: the facts of a memory are another one (-want +got):\n%s", seed, cmp.Diff(m, again, sameMemory))
 		}
 		short := Compact(facts, now.Boot)
+		if got, want := LastChange(short), LastChange(facts); got != want {
+			t.Fatalf("compaction changes the last change from %s to %s", want, got)
+		}
 		if again := ReplayAt(short, now); !reflect.DeepEqual(m, again) {
 			t.Fatalf("seed %d: compacted (-want +got):\n%s", seed, cmp.Diff(m, again, sameMemory))
 		}
