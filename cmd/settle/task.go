@@ -21,6 +21,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/run/scope"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/spelling"
+	"github.com/settle-cm/settle/providers/journal"
 )
 
 type taskCommand struct {
@@ -106,7 +107,7 @@ func (c *taskCommand) run(a *app) []exit.Ending {
 	options := j.LoadOptions(a.inputs(ctx, j.values, path))
 	options.DefersRequired = true
 	l := a.load(ctx, path, options)
-	j.Task = &run.Task{}
+	j.Task, j.Keep = &run.Task{}, journal.KeepAsBefore
 	if l.Refused == nil {
 		ids, refused := findTasks(l.Whole, c.Names, path)
 		if refused != nil {

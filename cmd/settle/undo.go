@@ -19,6 +19,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/run/scope"
 	"github.com/settle-cm/settle/cmd/internal/run/undo"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/providers/journal"
 )
 
 type undoCommand struct {
@@ -133,6 +134,7 @@ func (c *undoCommand) runRemote(a *app) []exit.Ending {
 func (c *undoCommand) walk(a *app, m mode.Mode, q run.UndoRequest) []exit.Ending {
 	const grace = 10 * time.Second
 	j := &run.Request{Mode: m, StateDir: c.StateDir, LockTimeout: time.Duration(c.LockTimeout), Grace: grace, Masks: a.caller.newMasks("none")}
+	j.Keep = journal.KeepAsBefore
 	j.EnvironSecrets = a.environSecrets
 	j.Terminal = a.newTerminal(j, reportFlags{Output: c.Output, CI: "none"})
 	j.Gate = a.caller.openGate(false) // false: undo runs no health checks, and may restore a state that was broken too

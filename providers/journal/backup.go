@@ -33,19 +33,16 @@ func MarkOrphan(backup, identity string) error {
 }
 
 // pruneBackups removes backups of runs that the history has dropped, once they are old enough. Runs
-// that this journal does not know may belong to another identity and are left alone.
-func (j *Journal) pruneBackups() error {
+// that this journal does not know may belong to another identity and are left alone. keep is as in Finish.
+func (j *Journal) pruneBackups(keep int) error {
 	dir := BackupDir(j.store.Dir, "")
 	entries, err := os.ReadDir(dir)
 	if errors.Is(err, fs.ErrNotExist) || len(entries) == 0 && err == nil {
 		return nil
 	}
-	dropped, isLimited := map[string]bool{}, false
+	dropped, isLimited := map[string]bool{}, keep > 0 && keep <= model.DefaultKeep
 	for i := range j.records {
 		dropped[j.records[i].Run] = true
-		if j.records[i].Kind == model.RecordDone {
-			isLimited = j.records[i].Keep > 0 && j.records[i].Keep <= model.DefaultKeep
-		}
 	}
 	for _, past := range j.Runs() {
 		delete(dropped, past.Run)

@@ -18,7 +18,7 @@ func (j *Journal) compact(path string) error {
 	if memory.Size() > len(j.records)/2 { // most of it is still needed
 		return nil
 	}
-	if j.pruneBackups() != nil { // of runs that the compacted journal no longer contains
+	if j.pruneBackups(KeepAsBefore) != nil { // of runs that the compacted journal no longer contains
 		return nil
 	}
 	text := encode([]byte(header), model.Compact(j.records, j.store.Boot))

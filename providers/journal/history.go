@@ -34,6 +34,10 @@ func (j *Journal) historyRecord(report *model.Report) model.RunRecord {
 	}
 }
 
+// KeepAsBefore is the argument of Finish for a command without --keep. The history keeps as many runs as after the
+// previous run, and no backup is removed before it is 30 days old.
+const KeepAsBefore = -1
+
 // Finish records the end of the run. The history keeps the last runs of each kind,
 // as many as keep says (model.DefaultKeep for 0).
 func (j *Journal) Finish(report *model.Report, keep int) error {
@@ -42,6 +46,9 @@ func (j *Journal) Finish(report *model.Report, keep int) error {
 	past := j.historyRecord(report)
 	record := j.self.runRecord()
 	record.Kind, record.Took, record.Exit, record.Summary, record.Keep = model.RecordDone, past.DurationMS, past.ExitCode, &past.Summary, keep
+	if keep == KeepAsBefore {
+		record.Keep = j.findLastKeep()
+	}
 	record.Planned, record.Outcome = j.planned, report.Outcome()
 	if n := len(j.pending) - 1; n >= 0 && j.pending[n].Run == j.self.Run {
 		j.pending = j.pending[:n] // the done record contains the same
@@ -55,7 +62,17 @@ func (j *Journal) Finish(report *model.Report, keep int) error {
 	if past.Converged() {
 		return nil // a converged run drops no report
 	}
-	return errors.Join(j.prune(), j.pruneBackups())
+	return errors.Join(j.prune(), j.pruneBackups(keep))
+}
+
+// findLastKeep returns Record.Keep of the last run that has ended.
+func (j *Journal) findLastKeep() int {
+	for i := range slices.Backward(j.records) {
+		if j.records[i].Kind == model.RecordDone {
+			return j.records[i].Keep
+		}
+	}
+	return 0
 }
 
 // storedReport is a report as it is kept: with the times of its resources, which

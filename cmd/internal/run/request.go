@@ -30,7 +30,7 @@ type Request struct {
 	Refresh   []string
 	Parallel  *int
 	Labels    map[string]string
-	Keep      int
+	Keep      int   // journal.KeepAsBefore for a command without --keep
 	Task      *Task // nil unless the command is settle task; Selection then has all its names
 
 	StateDir, OnMissingState string
