@@ -122,7 +122,7 @@ func listEqual(before, after map[string]string) (paths []string) {
 
 // listLost returns the outputs of the last success that do not exist after the command.
 func (b *build) listLost() []string {
-	if !b.hasList() {
+	if !b.hasList() || b.after.ListGone == nil {
 		return nil
 	}
 	return b.after.ListGone()

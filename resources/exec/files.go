@@ -115,7 +115,7 @@ func (i *inputs) lacksOnlyDeclared(ctx context.Context, dir string, creates []st
 		return !i.IsPattern(text) && isDeclared(text) && listMissing([]string{joinDir(dir, text)}) != nil
 	})
 	now, err := i.Find(ctx, q)
-	if err != nil || len(now.ListDiffering()) > 0 {
+	if err != nil || now.ListGone == nil || len(now.ListDiffering()) > 0 {
 		return false
 	}
 	return !slices.ContainsFunc(now.ListGone(), func(name string) bool { return !isDeclared(name) })

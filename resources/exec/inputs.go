@@ -49,7 +49,7 @@ type InputQuery struct {
 	StateDir   string             // absolute; a pattern that starts above it leaves out settle's files in it
 }
 
-// InputFiles are the input files of a command at one moment.
+// InputFiles are the input files of a command at one moment. ListGone, ListNew, FindLink and SaveRecord may be nil.
 type InputFiles struct {
 	Sum       string   // of all names and contents
 	Compared  string   // the Sum of the files that Changes compares with

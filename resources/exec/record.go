@@ -42,6 +42,9 @@ func (f *InputFiles) readRecord(sum string) (r attributeRecord, ok bool) {
 }
 
 func (f *InputFiles) saveRecord(r attributeRecord) {
+	if f.SaveRecord == nil {
+		return
+	}
 	text, _ := json.Marshal(r) // cannot fail for this type
 	f.SaveRecord(string(text))
 }

@@ -64,7 +64,7 @@ func (b *build) recoverMoved() error {
 
 // statNewOutputs sets b.newOutputs.
 func (b *build) statNewOutputs() {
-	if !b.needsRepair() || !b.hasList() {
+	if !b.needsRepair() || !b.hasList() || b.before.ListNew == nil {
 		return
 	}
 	b.newOutputs = map[string]fs.FileInfo{}
@@ -93,6 +93,9 @@ func (b *build) moveDoubtful(ctx context.Context) bool {
 	}
 	var err error
 	if b.after, err = b.inputs.readOutputs(ctx, b.dir); err != nil {
+		return false
+	}
+	if b.after.ListNew == nil { // a new file of another program must not be moved
 		return false
 	}
 	names := b.listDoubtful()
