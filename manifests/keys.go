@@ -238,6 +238,7 @@ func (k keys) apply(m *model.Manifest) {
 	m.Undo = model.UndoMode(k.values["undo"].Text)
 	switch {
 	case m.Undo != "":
+		m.DeclaresUndo = true
 	case model.UndoesByDefault.In(m.Edition):
 		m.Undo = model.UndoAuto
 	default:

@@ -82,6 +82,8 @@ type Manifest struct {
 	Access *Access  // nil without the key
 	Alerts []Alert  // as Checks
 
+	DeclaresUndo bool // the manifest has the key undo
+
 	Digests ManifestDigests
 }
 
@@ -470,6 +472,9 @@ type Stage struct {
 	Approve        func(steps []string) error // to be called before SharedWork.Steps are taken; nil allows all
 	Watching       func()                     // to be called once, when only watching is left: others may run meanwhile; may be nil
 	InheritsStdin  bool                       // for Command.InheritsStdin of an exec's command
+
+	// NextProcessTag returns an unused ProcessTag for a further process of this attempt. It is nil if ProcessTag is "".
+	NextProcessTag func() string
 
 	// CommandStarts is called by an exec before each attempt of its command, and returns
 	// the Command.RawOutput for that attempt. It may be nil.

@@ -36,7 +36,7 @@ var clearFields = map[string][]string{
 		"SingleHold.Resources", "SingleHold.Worse",
 	},
 	"it says where the manifest, the host or the state is": {
-		"Report.Manifest", "Report.Name", "Report.Host", "Pos.File", "State.Dir", "Backup.Dir",
+		"Report.Manifest", "Report.Name", "Report.Host", "Pos.File", "State.Dir", "Backup.Dir", "Backup.RestoreFlags",
 	},
 }
 

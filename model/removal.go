@@ -121,4 +121,6 @@ type ComingFiles struct {
 type Backup struct {
 	Dir   string `json:"dir"`
 	Bytes int64  `json:"bytes"`
+
+	RestoreFlags []string `json:"restore_flags,omitempty"` // the flags that `settle restore RUN` needs for this backup
 }

@@ -103,6 +103,10 @@ type World struct {
 	// IsSecretVariable and InPipeline are as in exec.Inputs.
 	IsSecretVariable func(name, value string) bool
 	InPipeline       bool
+	// ListRestoreFlags is as in exec.Inputs.
+	ListRestoreFlags func() []string
+	// ForbidsCopies is as in file.Options.
+	ForbidsCopies func() bool
 	// IsForced is as in exec.Options.
 	IsForced func(id string) bool
 	// TestsAccess reports whether the test of the key access protects this run from a lock-out. It may be nil.
@@ -185,7 +189,7 @@ func NewTable(w World) Table {
 			Command: env.Command, SearchPath: env.SearchPath,
 			Key: env.Key, BackupDir: env.BackupDir, StateDir: w.StateDir, Redact: w.Redact, Purged: purged, EditedBy: editor.EditedBy,
 			Declares: accounts.DeclareDirectory, DeclaresChange: accounts.DeclareChange, TreeOwners: treeOwners, Setypes: env.Setypes, Copies: copies,
-			EndsLogins: user.JudgeEntry(env, accounts), KeyFiles: user.ListKeyFiles(accounts),
+			EndsLogins: user.JudgeEntry(env, accounts), KeyFiles: user.ListKeyFiles(accounts), ForbidsCopies: w.ForbidsCopies,
 		}),
 		pkg.Type(managers),
 		repositories(env),
@@ -242,7 +246,7 @@ func commandInputs(w World) exec.Inputs {
 			return exec.InputFiles(found), err
 		},
 		Key: journal.Key(w.StateDir), HasState: w.StateDir != "", BackupDir: journal.BackupDir(w.StateDir, w.Run),
-		IsSecretVariable: w.IsSecretVariable, InPipeline: w.InPipeline,
+		IsSecretVariable: w.IsSecretVariable, InPipeline: w.InPipeline, ListRestoreFlags: w.ListRestoreFlags,
 		IsPattern: inputs.IsPattern, IsValid: inputs.IsValid, Base: inputs.Base, Match: inputs.Match,
 	}
 }

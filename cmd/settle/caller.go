@@ -7,6 +7,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/redact"
+	"github.com/settle-cm/settle/cmd/internal/remote/operator"
 	"github.com/settle-cm/settle/cmd/internal/report/publish"
 	"github.com/settle-cm/settle/cmd/internal/run"
 	"github.com/settle-cm/settle/cmd/internal/run/scope"
@@ -26,6 +27,9 @@ type caller interface {
 	formerName() string
 	// refuseManifest returns how the command ends if the manifest may not run for this caller, or nil.
 	refuseManifest(mode.Mode, *scope.Project) []exit.Ending
+
+	// listHostFlags is run.Request.ListHostFlags.
+	listHostFlags() []string
 
 	// confirm asks whether to apply a plan that was just shown.
 	confirm(plan *model.Report) bool
@@ -55,6 +59,15 @@ func (localUser) needsEmptyApply() bool                                  { retur
 func (localUser) openGate(bool) func(context.Context) bool               { return nil }
 func (localUser) redirectLog(*publish.Options)                           {}
 func (localUser) sendHelperCounts(*run.Request, []*scope.Project)        {}
+
+// listHostFlags returns --local if a command without that flag would run on the hosts of settle.yaml.
+func (localUser) listHostFlags() []string {
+	var targets operator.Targets
+	if err := targets.Resolve(); err != nil || targets.IsRemote() {
+		return []string{"--local"}
+	}
+	return nil
+}
 
 func (u localUser) confirm(*model.Report) bool {
 	return u.app.err.AskToApply(context.Background(), u.app.in, "apply this plan?")

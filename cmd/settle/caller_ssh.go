@@ -69,6 +69,8 @@ func (c controller) refuseManifest(m mode.Mode, p *scope.Project) []exit.Ending 
 	return []exit.Ending{e}
 }
 
+func (c controller) listHostFlags() []string { return c.guest.HostFlags }
+
 func (c controller) confirm(plan *model.Report) bool { return c.guest.Confirm(plan) }
 
 // needsEmptyApply is true if the rollout's `after` command is pending, or if the apply continues after a reboot.

@@ -135,7 +135,7 @@ func (c *undoCommand) walk(a *app, m mode.Mode, q run.UndoRequest) []exit.Ending
 	const grace = 10 * time.Second
 	j := &run.Request{Mode: m, StateDir: c.StateDir, LockTimeout: time.Duration(c.LockTimeout), Grace: grace, Masks: a.caller.newMasks("none")}
 	j.Keep = journal.KeepAsBefore
-	j.EnvironSecrets = a.environSecrets
+	j.EnvironSecrets, j.ListHostFlags = a.environSecrets, a.caller.listHostFlags
 	j.Terminal = a.newTerminal(j, reportFlags{Output: c.Output, CI: "none"})
 	j.Gate = a.caller.openGate(false) // false: undo runs no health checks, and may restore a state that was broken too
 	l := scope.NewProject(newReport(m, c.Name), project.FromName(c.Name, c.Name, ""))

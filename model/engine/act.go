@@ -151,11 +151,16 @@ func act(ctx context.Context, t *Task, stage model.Stage, o model.Result) model.
 	var err error
 	o.Acted = true
 	stage.Refreshed, stage.Restart = t.Ask.Refresh == model.Yes, t.Ask.Restart
-	tag, watching, earlier := stage.ProcessTag, stage.Watching, false
+	watching, earlier := stage.Watching, false
+	if stage.ProcessTag != "" {
+		stage.NextProcessTag = numberTags(stage.ProcessTag)
+	}
 	for {
 		o.Attempts++
 		earlier = o.Began
-		stage.ProcessTag = model.AttemptTag(tag, o.Attempts)
+		if stage.NextProcessTag != nil {
+			stage.ProcessTag = stage.NextProcessTag()
+		}
 		if stage.Watching = watching; o.Attempts < r.Tries {
 			stage.Watching = nil // the next attempt changes something again
 		}
@@ -166,12 +171,13 @@ func act(ctx context.Context, t *Task, stage model.Stage, o model.Result) model.
 		if err == nil || !effect.Began && !effect.Again || o.Attempts >= r.Tries || !pause(ctx, r.TrySleep) {
 			break
 		}
+		o.Notes, o.Alerts = appendNew(o.Notes, effect.Alerts), appendNew(o.Alerts, effect.Alerts) // they may name a backup
 	}
 	o.Duration = t.now().Sub(start)
 	o.Exit, o.Signal = effect.Exit, effect.Signal
 	o.Output, o.Truncated = effect.Output, effect.Truncated
 	o.Traces = append(o.Traces, effect.Traces...)
-	o.Notes, o.Alerts = append(o.Notes, effect.Notes...), append(o.Alerts, effect.Alerts...)
+	o.Notes, o.Alerts = appendNew(o.Notes, effect.Notes), appendNew(o.Alerts, effect.Alerts)
 	o.Once = append(o.Once, effect.Once...)
 	if effect.Diff != "" {
 		o.Diff = hidePrivateKeys(effect.Diff)
@@ -183,6 +189,25 @@ func act(ctx context.Context, t *Task, stage model.Stage, o model.Result) model.
 		return unsuccessful(ctx, t, o, &effect, err)
 	}
 	return keepEarlier(successful(o, &effect), r, earlier)
+}
+
+// appendNew appends the notes that list lacks. Several attempts may give the same note.
+func appendNew(list, notes []string) []string {
+	for _, note := range notes {
+		if !slices.Contains(list, note) {
+			list = append(list, note)
+		}
+	}
+	return list
+}
+
+// numberTags returns a function that returns the tag of a resource's first process, then of its second, and so on.
+func numberTags(first string) func() string {
+	n := 0
+	return func() string {
+		n++
+		return model.AttemptTag(first, n)
+	}
 }
 
 // keepEarlier makes an attempt that began and failed count in the result of the

@@ -23,7 +23,7 @@ type build struct {
 	secondStart
 }
 
-// beginBuild reads the outputs before the command starts. It returns nil for a command without `generates`.
+// beginBuild reads the outputs before the command starts. It returns nil only for a command without `generates`.
 func (c *command) beginBuild(ctx context.Context, dir, lastState string, isRepair bool) (*build, error) {
 	if !c.inputs.hasOutputs() {
 		return nil, nil
@@ -32,7 +32,7 @@ func (c *command) beginBuild(ctx context.Context, dir, lastState string, isRepai
 	_, b.lastSum = splitState(lastState)
 	b.aside = c.locateAside(dir)
 	if err := b.recoverMoved(); err != nil {
-		return nil, err
+		return b, err
 	}
 	b.before, _ = c.inputs.readOutputs(ctx, dir) // unreadable outputs count as different, and the command may replace them
 	b.statNewOutputs()

@@ -24,6 +24,8 @@ type Inputs struct {
 	HasState bool // later runs may know what this one has read
 
 	BackupDir string // of this run; it gets the outputs that a second start of a command has replaced
+	// ListRestoreFlags returns the flags that `settle restore` needs to find BackupDir, such as --state-dir. It may be nil.
+	ListRestoreFlags func() []string
 	// IsSecretVariable reports whether settle hides the value of an inherited variable. It may be nil.
 	IsSecretVariable func(name, value string) bool
 	InPipeline       bool // the run is a CI job, in which many variables differ from the previous job

@@ -20,7 +20,7 @@ var generatesProperty = model.Property{
 	Meaning: "files that the command writes, as paths and patterns: it also runs when they differ from its last success. It needs inputs",
 	More: `Patterns are written as under inputs, but they match hidden files too, and a directory stands for all files in it. settle compares names and contents, and stores no copies. Resources that read these files wait for the command.
 
-The command fails if an item matches no file afterwards. If it runs only because outputs differ, and leaves one of these as it found it, settle moves that file aside and starts the command once more. The command then has to write the same file, or the file of its last success.
+The command fails if an item matches no file afterwards. If it runs only because outputs differ, and leaves one of these as it found it, settle moves that file aside and starts the command once more. The command then has to write the same file, or the file of its last success. A file that people edit belongs under creates.
 
 If the outputs are the same before the command, after it and at its last success, it counts as unchanged, and refreshes no subscriber. It counts as a change if it leaves other execute bits or symlinks than at its last success, or if its previous attempt failed.`,
 	Example: `[dist, "!dist/cache"]`,

@@ -202,16 +202,16 @@ func (c *command) Run(ctx context.Context, stage model.Stage) (model.Effect, err
 	isRepair := lastInputs == read.text() && !isAsked && len(absent) == 0 && read.files.listNewAttributes() == nil
 	outputs, err := c.beginBuild(ctx, cmd.Dir, stage.LastState, isRepair)
 	if err != nil {
-		return model.Effect{}, err
+		return model.Effect{Notes: outputs.alerts, Alerts: outputs.alerts}, err
 	}
-	cmd.Started, cmd.InheritsStdin = stage.Started, stage.InheritsStdin
 	start := func(cmd model.Command) (model.Exit, error) {
+		cmd.Started, cmd.InheritsStdin = stage.Started, stage.InheritsStdin
 		c.connectOutput(&cmd, stage)
 		return c.startOwn(ctx, cmd)
 	}
 	exit, err := start(cmd)
 	if c.verdict(exit, err) == nil && c.mayStartTwice(who) && outputs.moveDoubtful(ctx) {
-		exit, err = start(cmd)
+		exit, err = start(c.process(who, c.argv, c.tagSecondStart(stage)))
 		exit.Began = true
 	}
 	accounts.Forget()

@@ -3,17 +3,16 @@ package exec
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io/fs"
 	"maps"
 	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
-	"github.com/settle-cm/settle/model/shelltext"
 	"github.com/settle-cm/settle/resources/exec/internal/aside"
 )
 
@@ -41,6 +40,15 @@ func (c *command) mayStartTwice(who account) bool {
 	return isRepeatable && who.credential == nil
 }
 
+// tagSecondStart returns the ProcessTag of a second start. With the tag of the first start, the next run would take a
+// surviving process for a daemon of the first start, and would not wait for it.
+func (c *command) tagSecondStart(stage model.Stage) string {
+	if stage.NextProcessTag == nil {
+		return c.w.Commands.nextCommandTag()
+	}
+	return stage.NextProcessTag()
+}
+
 // locateAside returns the place for the moved outputs of a command that runs in dir. It is in the checkout, so that a
 // rename reaches it, and so that it outlasts a lost state.
 func (c *command) locateAside(dir string) aside.Dir {
@@ -55,10 +63,7 @@ func (c *command) locateAside(dir string) aside.Dir {
 func (b *build) recoverMoved() error {
 	recovered, saved, err := b.aside.Recover()
 	b.recovered = recovered
-	if saved != nil {
-		b.alerts = append(b.alerts, "settle has put back the outputs that a killed run had moved aside; "+
-			"what was in their place is in the backup, as "+model.ListPaths(saved))
-	}
+	b.announceDisplaced("the outputs that a killed run had moved aside", saved)
 	return err
 }
 
@@ -102,14 +107,22 @@ func (b *build) moveDoubtful(ctx context.Context) bool {
 	if len(names) == 0 || slices.ContainsFunc(names, b.isNewAndUntouched) {
 		return false
 	}
+	switch err := b.aside.Move(b.locateOutputs(names)); { // after an error, verify reports the doubtful outputs
+	case err == nil:
+		b.moved = names
+	case errors.Is(err, aside.ErrNoCopy):
+		b.alerts = append(b.alerts, "settle has not started it a second time, because it could not "+err.Error())
+	}
+	return b.moved != nil
+}
+
+// locateOutputs returns the absolute paths of outputs.
+func (b *build) locateOutputs(names []string) []string {
 	paths := make([]string, len(names))
 	for i, name := range names {
 		paths[i] = joinDir(b.dir, name)
 	}
-	if b.aside.Move(paths) == nil { // otherwise verify reports the doubtful outputs
-		b.moved = names
-	}
-	return b.moved != nil
+	return paths
 }
 
 // verifySecondStart is verify after a second start. It leaves no output aside.
@@ -117,7 +130,7 @@ func (b *build) verifySecondStart(ctx context.Context, failure error) error {
 	first := b.after.ListDiffering()
 	var readErr error
 	b.after, readErr = b.inputs.readOutputs(ctx, b.dir)
-	restored, rejected, err := b.resolveMoved(first, cmp.Or(failure, readErr) == nil)
+	restored, rejected, err := b.resolveMoved(first, failure == nil, readErr == nil)
 	switch err = cmp.Or(err, readErr); {
 	case failure != nil:
 		return fmt.Errorf("%w; a second start without that file failed: %w", b.refuseUnrestored(b.moved), failure)
@@ -142,33 +155,41 @@ func (b *build) verifySecondStart(ctx context.Context, failure error) error {
 	return nil
 }
 
-// resolveMoved compares each moved output with the file that the second start has written, and deletes the copy, moves it
-// to the backup, or puts it back. first has the digests of the moved files. Without hasSucceeded, all files are put back.
-func (b *build) resolveMoved(first map[string]string, hasSucceeded bool) (restored, rejected []string, err error) {
-	var present []string
+// resolveMoved compares each moved output with the file that the second start has written, and deletes the moved file, moves
+// it to the backup, or puts it back. first has the digests of the moved files. Without hasSucceeded, all files are put back.
+// isRead is false if b.after could not be read.
+func (b *build) resolveMoved(first map[string]string, hasSucceeded, isRead bool) (restored, rejected []string, err error) {
+	var present, same, expendable []string
 	var differing map[string]string
-	if hasSucceeded {
+	if isRead {
 		present, differing = b.after.ListPaths(), b.after.ListDiffering()
 	}
 	for _, name := range b.moved {
-		path := joinDir(b.dir, name)
 		_, exists := slices.BinarySearch(present, name)
+		isSame, isRestored := exists && differing[name] == first[name], exists && differing[name] == ""
 		switch {
-		case exists && differing[name] == first[name]:
-			err = cmp.Or(err, b.aside.Delete(path))
-		case exists && differing[name] == "": // as at the last success
+		case hasSucceeded && isSame:
+			same = append(same, name)
+		case hasSucceeded && isRestored:
 			restored = append(restored, name)
-			err = cmp.Or(err, b.aside.BackUp(path))
 		default:
 			rejected = append(rejected, name)
 		}
+		if isSame || isRestored {
+			expendable = append(expendable, name)
+		}
 	}
-	if restored != nil && err == nil {
-		restore := "settle restore " + filepath.Base(b.inputs.BackupDir) + " " + shelltext.Quote(joinDir(b.dir, restored[0])) + " --force"
-		b.alerts = append(b.alerts, "it has replaced "+model.ListPaths(restored)+" with the content of its last success; "+
-			"to get your version back, run "+restore+" for each file, with this run's --ssh or --state-dir")
+	err = b.aside.Refill(b.locateOutputs(same))
+	for _, path := range b.locateOutputs(same) {
+		err = cmp.Or(err, b.aside.Delete(path))
 	}
-	return restored, rejected, cmp.Or(b.aside.PutBack(), err)
+	err = cmp.Or(err, b.backUpReplaced(restored))
+	saved, stuck := b.aside.PutBack(b.locateOutputs(expendable))
+	b.announceDisplaced("the outputs that it had moved aside for the second start", saved)
+	if err = cmp.Or(stuck, err); err != nil {
+		return restored, rejected, err // the copies stay for the next run
+	}
+	return restored, rejected, b.aside.DropCopies()
 }
 
 // describeSecondStart returns the reason for the command's row.

@@ -55,6 +55,9 @@ type Options struct {
 	EndsLogins func(ctx context.Context, path, owner, group string, mode uint32) string
 	// KeyFiles returns the authorized_keys of all accounts. It is set together with EndsLogins.
 	KeyFiles func(ctx context.Context) []string
+	// ForbidsCopies reports whether the user has set undo to never. A replaced file then gets no backup unless it has
+	// `backup: true`. It may be nil.
+	ForbidsCopies func() bool
 }
 
 // world is shared by all files of a run.
@@ -137,6 +140,9 @@ type file struct {
 	own         bool
 
 	keepsVaults bool // decrypt: false
+
+	declaresBackup bool     // the manifest sets backup, to either value
+	foreign        []string // the foreign files that the last Check has found; see foreign.go
 
 	// goalHasParents adds same_parents to Reversal.Goal, so that setting it ends a hold. It is false for the uses that
 	// 0.7 accepted, whose stored holds have to keep their goal.

@@ -67,6 +67,9 @@ type Request struct {
 
 	Terminal exec.Terminal // runs interactive commands; nil if settle has no terminal
 
+	// ListHostFlags returns the flags with which the user's next command reaches this machine, such as --ssh. It may be nil.
+	ListHostFlags func() []string
+
 	Earlier *runinfo.Earlier // nil unless the apply goes on after a reboot
 	Rollout time.Time        // when the operator began the apply over ssh; its hosts share it
 
@@ -90,6 +93,7 @@ type Request struct {
 // World returns the settings that resource types need: of this process and of the flags.
 func (j *Request) World() resources.World {
 	o := scope.WorldOptions{StateDir: j.StateDir, NoState: j.NoState, CleanEnv: j.CleanEnv, Grace: j.Grace, Masks: j.Masks, InPipeline: j.InPipeline}
+	o.Undo, o.ListRestoreFlags = j.Undo, j.listRestoreFlags
 	if j.Mode == mode.Plan {
 		o.Login = j.LastingLogin
 	}

@@ -25,7 +25,6 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/project/state"
-	"github.com/settle-cm/settle/cmd/internal/run/backup"
 	"github.com/settle-cm/settle/cmd/internal/run/identity"
 	"github.com/settle-cm/settle/cmd/internal/run/lockout/tested"
 	"github.com/settle-cm/settle/cmd/internal/run/prune"
@@ -295,7 +294,7 @@ func (r *run) collect(ctx context.Context) {
 func (r *run) report(ctx context.Context) {
 	report := &r.l.Report
 	if r.state.locked != nil {
-		report.Backup, _ = backup.Measure(r.backupDir())
+		report.Backup = r.describeBackup()
 	}
 	r.omitAfterLock()
 	report.Summary = model.Summarize(r.Mode == mode.Plan, report.Resources, 0)

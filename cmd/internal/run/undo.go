@@ -11,7 +11,6 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/project/state"
-	"github.com/settle-cm/settle/cmd/internal/run/backup"
 	"github.com/settle-cm/settle/cmd/internal/run/lockout"
 	"github.com/settle-cm/settle/cmd/internal/run/scope"
 	"github.com/settle-cm/settle/cmd/internal/run/undo"
@@ -72,7 +71,7 @@ func (j *Request) RunUndo(ctx context.Context, l *scope.Project, show Progress, 
 	l.Report.Summary = model.Summarize(r.Mode == mode.Plan, l.Report.Resources, 0)
 	l.Report.Summary.SetOwed(r.state.owed())
 	if r.state.locked != nil {
-		l.Report.Backup, _ = backup.Measure(r.backupDir())
+		l.Report.Backup = r.describeBackup()
 	}
 	if ctx.Err() != nil && exit.StoppedShort(results) {
 		r.end.Cause = context.Cause(ctx)

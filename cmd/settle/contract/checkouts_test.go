@@ -7,6 +7,7 @@ import (
 	"math/rand/v2"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -15,7 +16,7 @@ import (
 
 // checkoutProject is a script that writes a project into the git checkouts 0 and 1, which share a state. dist/app prints
 // the number in src/main.go, and also contains the commit. dist/tool is a copy of src/tool, with its mode. If the file ../kill
-// exists, the second start of the build writes half a file, and kills settle.
+// exists, the second start of the build writes half a file, and kills settle. $CLEAN is the build's first step.
 const checkoutProject = `git init -q; mkdir src; echo dist >.gitignore; echo tool >src/tool
 echo 'package main; func main() { println(0) }' >src/main.go
 printf 'module app\ngo 1.21\n' >go.mod
@@ -24,7 +25,8 @@ echo "echo $(tr -dc 0-9 <src/main.go) >&2 # $PWD $(git rev-parse HEAD)" >dist/ap
 END
 printf 'dist/app: src/main.go\n\tsh compile\n' >Makefile
 cat >build <<END
-if [ -e ../kill ] && ls -d .settle-aside-*; then rm ../kill; echo half >dist/app; kill -9 \$PPID \$\$; fi
+aside=\$(find . -name '.settle-aside-*'); $CLEAN
+if [ -e ../kill ] && [ "\$aside" ]; then rm ../kill; echo half >dist/app; kill -9 \$PPID \$\$; fi
 mkdir -p dist; cp -p src/tool dist/tool; $BUILD
 END
 cat >settle.yaml <<'END'
@@ -42,28 +44,38 @@ git add -A; ` + commitAll + `; git clone -q . ../1; (cd ../1; ` + commitAll + ` 
 
 const commitAll = "git -c user.name=a -c user.email=a@example.org commit -q --allow-empty -am a"
 
+// restoreOfEdit matches the command that a note gives for a replaced output.
+var restoreOfEdit = regexp.MustCompile(`to get your version back, run (.*)`)
+
 // TestBuildsInTwoCheckouts applies random events to a project whose program depends on the commit. A correct file must never
 // fail an apply, a damaged file must never be published, and a file that settle has moved must never be lost.
 func TestBuildsInTwoCheckouts(t *testing.T) {
-	commands := tier.Choose([]string{"sh compile", "make"}, []string{"sh compile", "make", "go build -buildvcs=true -o dist/app ./src"})
-	for _, command := range commands {
-		t.Run(strings.Fields(command)[0], func(t *testing.T) {
+	builds := []struct{ name, clean, command string }{
+		{"sh", ":", "sh compile"},
+		{"git clean", "git clean -fdXq -e !/dist", "make"},
+		{"make", ":", "make"},
+		{"delete backup files", "find . -name '*~' -delete", "make"},
+		{"go", ":", "go build -buildvcs=true -o dist/app ./src"},
+	}
+	for _, build := range tier.Choose(builds[:2], builds) {
+		t.Run(build.name, func(t *testing.T) {
 			t.Parallel()
+			command := build.command
 			for _, program := range []string{"git", strings.Fields(command)[0]} {
 				if _, err := exec.LookPath(program); err != nil {
 					t.Skip(err)
 				}
 			}
-			h := &buildHistory{t: t, command: command, dir: t.TempDir(), random: rand.New(rand.NewPCG(1, uint64(len(command))))}
+			h := &buildHistory{t: t, command: command, dir: t.TempDir(), random: rand.New(rand.NewPCG(1, uint64(len(build.name))))}
 			h.mustRun("mkdir 0")
 			h.dir = filepath.Join(h.dir, "0")
 			if strings.HasPrefix(command, "go ") {
 				h.mustRun("go telemetry off") // its background process would write into HOME after the test
 			}
-			h.mustRun(checkoutProject)
+			h.mustRun(`CLEAN="` + build.clean + `"; ` + checkoutProject)
 			h.mustRun("settle apply")
 			for range tier.Choose(1, 3) {
-				events := []string{"edit", "by hand", "switch", "switch", "chmod", "damage", "kill"}
+				events := []string{"edit", "by hand", "switch", "switch", "chmod", "damage", "kill", "damage and kill"}
 				h.random.Shuffle(len(events), func(i, j int) { events[i], events[j] = events[j], events[i] })
 				for _, event := range events {
 					h.stepInCheckouts(event)
@@ -93,19 +105,28 @@ func (h *buildHistory) stepInCheckouts(event string) {
 		h.mustRun("chmod -x src/tool; echo '#' >>src/tool; settle apply; test ! -x ../live/tool; chmod +x src/tool")
 	case "damage":
 		h.mustRun("echo " + damage + " >>dist/app")
+	case "damage and kill":
+		if h.command != "sh compile" { // that command overwrites the file in its first start
+			h.mustRun("echo " + damage + " >>dist/app; touch ../kill; ! settle apply; test ! -e ../kill")
+		}
 	case "kill":
 		h.mustRun(commitAll + "; " + byHand + "; touch ../kill; ! settle apply")
 		h.mustRun("test ! -e ../kill; test -z \"$(git status --porcelain -uall | grep aside)\"")
 	}
 	out, ok := h.run("settle apply")
-	if !ok {
-		// The last success may have built another commit, which the second start cannot restore.
-		if event != "damage" || !strings.Contains(out, "it did not restore dist/app in two starts") {
+	isDamaged := strings.HasPrefix(event, "damage") && h.command != "sh compile"
+	switch {
+	case !ok: // the last success may have built another commit, which the second start cannot restore
+		if !isDamaged || !strings.Contains(out, "it did not restore dist/app in two starts") {
 			h.t.Fatal("the apply has failed")
 		}
 		h.mustRun("grep -q " + damage + " dist/app; rm dist/app; settle apply")
-	} else if event == "damage" && h.command != "sh compile" {
-		h.mustRun("grep -rq " + damage + " ../state/.backup")
+	case isDamaged:
+		restore := restoreOfEdit.FindStringSubmatch(out)
+		if restore == nil {
+			h.t.Fatal("no note names the backup of the edit")
+		}
+		h.mustRun("mv dist/app ../app; " + restore[1] + "; grep -q " + damage + " dist/app; mv ../app dist/app")
 	}
 	h.mustRun(`test "$(dist/app 2>&1)" = "$(tr -dc 0-9 <src/main.go)"; test -z "$(grep -l damage- dist/app; ls -A | grep aside)"
 		for dir in ../live ../mirror; do diff -r dist $dir; test ! -x src/tool || test -x $dir/tool; done

@@ -92,7 +92,7 @@ func (c *Command) Run(ctx context.Context) exit.Ending {
 	dialer.Programs = client.NewPrograms(c.Publish.Version, os.Getenv(client.DistVariable), filepath.Dir(c.Payload.Path))
 	run := &rollout.Run{Hosts: selected, Dialer: dialer, Hooks: c.hooks, Prepare: c.prepareBare, Blank: c.Blank, Locate: func(file string) string { return file }}
 	run.Project, run.FindLogin = peekProject(c.Payload.Path), c.findLogin
-	run.JobLog = c.Publish.JobLog
+	run.JobLog, run.ListHostFlags = c.Publish.JobLog, c.listHostFlags
 	run.RebootTimeout, _ = c.Flags.rebootTimeout() // validated by Flags.Check
 	terminal := func() func() { return run.Show.Hide() }
 	if load != nil {

@@ -48,6 +48,8 @@ type Run struct {
 	Project wire.Project // default for Request.Project
 	// FindLogin returns the ssh settings of any inventory host, or nil if it has none. The field may be nil.
 	FindLogin func(id string) *hosts.Login
+	// ListHostFlags returns wire.Request.HostFlags. The field may be nil.
+	ListHostFlags func(h *hosts.Host) []string
 
 	Hooks         Hooks
 	RebootTimeout time.Duration // 0 disables waiting for reboots
@@ -258,6 +260,9 @@ func (r *Run) completeRequest(n int, request *wire.Request, earlier *runinfo.Ear
 	request.Project = cmp.Or(request.Project, r.Project)
 	request.Beat = r.Dialer.Beat
 	request.HasNextLogin = r.Hosts[n].Next != ""
+	if r.ListHostFlags != nil {
+		request.HostFlags = r.ListHostFlags(&r.Hosts[n])
+	}
 	request.RebootTimeout = r.RebootTimeout
 	request.JobLog, request.EnvironSecrets = r.JobLog, listSentSecrets(request)
 	request.Earlier = earlier

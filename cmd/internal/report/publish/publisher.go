@@ -215,6 +215,7 @@ func (p *Publisher) finished(n int, result *model.Result) {
 		p.print(p.pipeline.EscapeText(p.text.Take()))
 	}
 	p.printSkippedRetry(shown)
+	p.printCommandAlerts(shown)
 }
 
 // reportResource turns a result into its part of the report.

@@ -39,5 +39,20 @@ func (p *Publisher) printSkippedRetry(r *model.ResourceReport) {
 	}
 }
 
+// printCommandAlerts prints the alerts of a command as soon as it has ended, also under --quiet. They name the backup of a
+// replaced output, and a kill before the end of the run would lose them. They are not wrapped, so that the `settle restore`
+// in them can be copied.
+func (p *Publisher) printCommandAlerts(r *model.ResourceReport) {
+	if p.Mode != mode.Apply || p.Output != "text" || r.Type != "exec" {
+		return
+	}
+	for _, w := range r.Warnings {
+		if w.IsAlert && !p.Printed[w.String()] {
+			p.Printed[w.String()] = true
+			p.print(p.pipeline.EscapeText([]byte(render.WarningText(w, render.Options{Color: p.Color}) + "\n")))
+		}
+	}
+}
+
 // printsEarly reports whether a warning may be printed before the end of the run.
 func (o *Options) printsEarly() bool { return o.Mode == mode.Apply && o.Output == "text" && !o.Quiet }

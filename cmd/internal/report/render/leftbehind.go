@@ -62,7 +62,11 @@ func leftBehindNotes(r *model.Report) (notes []model.Problem) {
 		notes = append(notes, model.Problem{Advice: advice, Note: true})
 	}
 	if b := r.Backup; b != nil {
-		advice := model.Advice{Message: "backup in " + b.Dir + " (" + download.Size(b.Bytes) + ")", Suggestion: "settle restore " + r.Run + " puts it back"}
+		restore := "settle restore " + r.Run
+		for _, flag := range b.RestoreFlags {
+			restore += " " + shelltext.Quote(flag)
+		}
+		advice := model.Advice{Message: "backup in " + b.Dir + " (" + download.Size(b.Bytes) + ")", Suggestion: restore + " puts it back"}
 		notes = append(notes, model.Problem{Advice: advice, Note: true})
 	}
 	return notes

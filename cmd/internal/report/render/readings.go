@@ -10,7 +10,7 @@ import (
 // listAlerts returns the warnings marked IsAlert, which are printed even with --quiet.
 func listAlerts(r *model.Report, o Options) (texts []string) {
 	for _, w := range allWarnings(r) {
-		if w.IsAlert {
+		if w.IsAlert && !o.Printed[w.String()] {
 			texts = append(texts, WarningText(w, o))
 		}
 	}

@@ -235,3 +235,12 @@ func Measure(dir string) (backup *model.Backup, entries int) {
 	}
 	return backup, entries
 }
+
+// NeedsForce reports whether a file or symlink of the backup in dir has been replaced, so that restoring it needs --force.
+func NeedsForce(dir string) bool {
+	saved, _ := files.ReadBackup(dir) // an unreadable backup cannot be restored at all
+	return slices.ContainsFunc(saved, func(s files.Saved) bool {
+		_, err := os.Lstat(s.Path)
+		return err == nil && s.Kind != disk.Directory
+	})
+}

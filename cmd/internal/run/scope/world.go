@@ -22,12 +22,18 @@ type WorldOptions struct {
 	Masks             *redact.Set
 	Login             string // see resources.World
 	InPipeline        bool
+	Undo              model.UndoMode
+	ListRestoreFlags  func() []string
 }
 
 // NewWorld returns the settings for resource types that run on this machine. Load and Run.NewTable add what belongs to one
 // manifest.
 func NewWorld(o WorldOptions) resources.World {
 	w := resources.World{Environ: os.Environ(), CleanEnv: o.CleanEnv, Grace: o.Grace, Login: o.Login, InPipeline: o.InPipeline}
+	w.ListRestoreFlags = o.ListRestoreFlags
+	if o.Undo != "" { // the flag overrides the manifest
+		w.ForbidsCopies = func() bool { return o.Undo == model.UndoNever }
+	}
 	if o.Masks != nil {
 		w.RedactCommand = o.Masks.CollectMasks
 	}
@@ -53,6 +59,9 @@ func (p *Project) bindManifest(w resources.World, guest project.Guest) resources
 		return redact.ListEnvironSecrets([]string{name + "=" + value}) != nil || p.Redactor.Redact(value) != value
 	}
 	w.IsForced = func(id string) bool { return slices.Contains(p.Forced, id) }
+	if w.ForbidsCopies == nil {
+		w.ForbidsCopies = func() bool { return p.Whole != nil && p.Whole.DeclaresUndo && p.Whole.Undo == model.UndoNever }
+	}
 	w.HasAccess = func() bool { return p.Whole != nil && p.Whole.Access != nil }
 	w.HandOver = func(ctx context.Context, isPreview bool) (isMeant, hasWorked bool) {
 		if p.HandOver == nil {

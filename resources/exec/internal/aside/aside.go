@@ -1,8 +1,8 @@
 // Package aside moves a command's outputs into a hidden directory of the checkout, and back. Package exec calls it around
 // the second start of a command; start reading at [Dir.Move].
 //
-// The directory itself records what was moved: each file has its relative path and a suffix. So [Dir.Recover] needs no
-// state after a kill.
+// The directory itself records what was moved: each file has its relative path and a suffix. So [Dir.Recover] works
+// without the state after a kill, unless the command has deleted that directory; see copies.go.
 package aside
 
 import (
@@ -53,8 +53,12 @@ func (d Dir) withRoot(do func(*os.Root) error) error {
 	return do(root)
 }
 
-// Move moves all files aside, or none. It fails for a file that is in .git, outside the parent of d, or on another file system.
+// Move moves all files aside and copies them to the state directory, or leaves all in place. It fails for a file that is in
+// .git, outside the parent of d, or on another file system.
 func (d Dir) Move(paths []string) error {
+	if d.backupDir == "" {
+		return errors.New("move the outputs aside: the run has no state directory")
+	}
 	for _, path := range paths {
 		if name, _ := d.locate(path); !filepath.IsLocal(name) || slices.Contains(strings.Split(name, "/"), ".git") {
 			return fmt.Errorf("move %s aside: it is not a file of the project", path)
@@ -70,8 +74,13 @@ func (d Dir) Move(paths []string) error {
 			name, moved := d.locate(paths[i])
 			err = rename(root, name, moved, 0o700)
 		}
+		if err == nil {
+			err = d.copyMoved(paths)
+		}
 		if err != nil {
-			return errors.Join(err, d.PutBack())
+			_, stuck := d.PutBack(nil)
+			_ = d.DropCopies() // each file is in its place or aside, so a remaining copy is harmless
+			return errors.Join(err, stuck)
 		}
 		return nil
 	})
@@ -85,19 +94,20 @@ func rename(root *os.Root, from, to string, dirMode fs.FileMode) error {
 	return root.Rename(from, to)
 }
 
-// Delete deletes the moved copy of a file.
+// Delete deletes a moved file.
 func (d Dir) Delete(path string) error {
 	_, moved := d.locate(path)
 	return d.withRoot(func(root *os.Root) error { return root.RemoveAll(moved) })
 }
 
-// BackUp moves the copy of a file to the backup, under the file's own path.
-func (d Dir) BackUp(path string) error {
+// BackUp moves a moved file to the run's backup, and returns its path there.
+func (d Dir) BackUp(path string) (string, error) {
 	_, moved := d.locate(path)
-	if _, err := d.copyToBackup(filepath.Join(d.top, moved), path); err != nil {
-		return err
+	as, err := d.copyToBackup(filepath.Join(d.top, moved), path)
+	if err != nil {
+		return "", err
 	}
-	return d.Delete(path)
+	return as, d.Delete(path)
 }
 
 // copyToBackup copies the file at current to the backup as path. If the backup has that path already, it adds a suffix,
@@ -117,13 +127,27 @@ func exists(path string) bool {
 	return err == nil
 }
 
-// PutBack moves the remaining files back, over whatever the command has written, and removes d.
-func (d Dir) PutBack() error {
+// PutBack moves the remaining files back, and removes d. A file that has taken the place of a moved file may be a newer
+// edit. So it goes to the run's backup first, unless it is in expendable. saved has the paths in the backup.
+func (d Dir) PutBack(expendable []string) (saved []string, err error) {
+	return d.putBack(".newer", expendable)
+}
+
+// putBack is PutBack. ending is added to the name of each file that goes to the backup.
+func (d Dir) putBack(ending string, expendable []string) (saved []string, err error) {
 	paths, err := d.list()
 	if err == nil {
 		err = d.withRoot(func(root *os.Root) error {
 			var errs []error
 			for _, path := range paths {
+				if exists(path) && !slices.Contains(expendable, path) {
+					as, err := d.copyToBackup(path, path+ending)
+					if err != nil {
+						errs = append(errs, err)
+						continue
+					}
+					saved = append(saved, as)
+				}
 				name, moved := d.locate(path)
 				errs = append(errs, rename(root, moved, name, 0o777))
 			}
@@ -134,9 +158,9 @@ func (d Dir) PutBack() error {
 		})
 	}
 	if err != nil {
-		return fmt.Errorf("put back the outputs in %s: %w; move them back, and delete that directory", d.path(), err)
+		return saved, fmt.Errorf("put back the outputs in %s: %w; move them back, and delete that directory", d.path(), err)
 	}
-	return nil
+	return saved, nil
 }
 
 // list returns the original paths of the files in d. The command may have deleted d.
@@ -153,24 +177,26 @@ func (d Dir) list() (paths []string, err error) {
 	return paths, err
 }
 
-// Recover puts back the files that a killed run has left in d. A file that has taken the place of a moved file may be half
-// written, or edited since. So it goes to the backup, and saved has its path there.
+// Recover puts back the files that a killed run has left in d, or in its backup of copies. A file that has taken the place of
+// a moved file may be half written, or edited since. So it goes to the backup, and saved has its path there.
 func (d Dir) Recover() (recovered, saved []string, err error) {
-	if !exists(d.path()) || !d.isOwn() {
+	if exists(d.path()) && !d.isOwn() {
 		return nil, nil, nil
 	}
-	paths, _ := d.list() // PutBack reports the error
-	for _, path := range paths {
-		if !exists(path) {
-			continue
+	copies := d.listCopiesDirs()
+	for _, dir := range copies {
+		if err := d.refillFrom(dir, nil); err != nil {
+			return nil, nil, err
 		}
-		as, err := d.copyToBackup(path, path+".interrupted")
-		if err != nil {
-			return nil, saved, err
-		}
-		saved = append(saved, as)
 	}
-	return paths, saved, d.PutBack()
+	if exists(d.path()) {
+		recovered, _ = d.list() // putBack reports the error
+		saved, err = d.putBack(".interrupted", nil)
+	}
+	for i := 0; err == nil && i < len(copies); i++ {
+		err = os.RemoveAll(copies[i])
+	}
+	return recovered, saved, err
 }
 
 // isOwn reports whether this user has created d. In a shared directory such as /tmp, another user could plant files in it.

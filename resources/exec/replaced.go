@@ -1,0 +1,61 @@
+package exec
+
+import (
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/disk"
+	"github.com/settle-cm/settle/model/shelltext"
+)
+
+// This file has the notes about the outputs that a second start has sent to a backup. Each ends with a command that restores them.
+
+// maxRestorePaths is how many files a printed command names. For more files, it names their common directory.
+const maxRestorePaths = 5
+
+// backUpReplaced moves the previous content of the outputs that the command has replaced to the run's backup, and adds a note.
+func (b *build) backUpReplaced(names []string) (err error) {
+	var saved []string
+	for _, path := range b.locateOutputs(names) {
+		var as string
+		if as, err = b.aside.BackUp(path); err != nil {
+			break
+		}
+		saved = append(saved, as)
+	}
+	if saved != nil {
+		b.alerts = append(b.alerts, "it has replaced "+model.ListPaths(names[:len(saved)])+" with the content of its last success; "+
+			"a file that people edit belongs under creates, not generates; to get your version back, run "+b.spellRestore(saved))
+	}
+	return err
+}
+
+// announceDisplaced adds a note if saved has files that were in the way of moved outputs. what names these outputs.
+func (b *build) announceDisplaced(what string, saved []string) {
+	if saved == nil {
+		return
+	}
+	b.alerts = append(b.alerts, "settle has put back "+what+"; what was in their place is in the backup, as "+model.ListPaths(saved)+
+		"; to get it under that name, run "+b.spellRestore(saved))
+}
+
+// spellRestore returns the command line that restores paths from the run's backup.
+func (b *build) spellRestore(paths []string) string {
+	if len(paths) > maxRestorePaths {
+		dir := filepath.Dir(paths[0])
+		for slices.ContainsFunc(paths, func(path string) bool { return !disk.IsWithin(path, dir) }) && dir != filepath.Dir(dir) {
+			dir = filepath.Dir(dir)
+		}
+		paths = []string{dir}
+	}
+	words := slices.Concat([]string{"settle", "restore", filepath.Base(b.inputs.BackupDir)}, paths, []string{"--force"})
+	if b.inputs.ListRestoreFlags != nil {
+		words = append(words, b.inputs.ListRestoreFlags()...)
+	}
+	for i, word := range words {
+		words[i] = shelltext.Quote(word)
+	}
+	return strings.Join(words, " ")
+}
