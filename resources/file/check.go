@@ -45,6 +45,7 @@ func (f *file) Check(ctx context.Context, ask model.Ask) (model.Decision, error)
 			f.addSubjects(reversal, c, ask.LastState)
 			f.warnOfLogins(ctx, &s, c)
 			f.noteMounts(&s, c)
+			f.addForeign(&s, c, &ask)
 			f.announceCopy(ask, c)
 			err = cmp.Or(err, f.checkVault(&s, c))
 			if ask.RemembersState {
@@ -81,6 +82,9 @@ func (f *file) Check(ctx context.Context, ask model.Ask) (model.Decision, error)
 		return d, nil
 	}
 	d.Act, d.Action, d.Reason, d.Reversal = true, s.action, s.reason(), reversal
+	if !ask.Preview {
+		f.foreign = s.foreign
+	}
 	d.Warnings, d.Obstacles, d.Diff = s.warnings, s.obstacles, s.losses.diff()+s.diff.String()
 	if s.unhidden != nil {
 		d.FormerDiff = strings.NewReplacer(s.unhidden...).Replace(d.Diff)
@@ -134,6 +138,7 @@ type summary struct {
 	parent    string        // see model.Brief.Parent
 	leaves    []model.Outcome
 	losses    losses
+	foreign   []string // see foreign.go
 	diff      strings.Builder
 	unhidden  []string // pairs of a part of diff, and what model.Decision.FormerDiff has in its place
 	detailed  []string // the same for model.Decision.ShownDiff

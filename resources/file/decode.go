@@ -26,7 +26,7 @@ func (w *world) decode(b *model.Body) model.Spec {
 		w: w, ref: b.Ref, pos: b.Pos, base: b.Base, kind: kinds[b.Text("ensure")], recurse: b.Bool("recurse"), target: b.Text("target"),
 		owner: b.Text("owner"), group: b.Text("group"),
 		onlyCreate: b.Has("replace") && !b.Bool("replace"), inPlace: b.Text("write") == "in_place", backup: b.Bool("backup"), force: b.Bool("force"),
-		timeout: b.Duration("timeout"), sensitive: b.Bool("sensitive"), own: b.Bool("own"),
+		timeout: b.Duration("timeout"), sensitive: b.Bool("sensitive"), own: b.Bool("own"), declaresBackup: b.Has("backup"),
 	}
 	f.mode, f.symbolic = decodeAnyMode(b)
 	f.decodeParents(b)

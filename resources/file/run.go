@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
@@ -69,6 +70,8 @@ func (f *file) change(ctx context.Context, c *comparison, stage model.Stage, eff
 		done, err := f.remove(c)
 		effect.Began = effect.Began || done
 		return err
+	case c.replace && c.have.Kind == disk.Regular && slices.Contains(f.foreign, c.path):
+		return f.replaceForeign(ctx, c, stage, effect)
 	case c.replace:
 		return f.replace(ctx, c, stage, effect)
 	case c.kind == disk.Missing || c.have.Kind != c.kind: // only remains were there
