@@ -25,6 +25,7 @@ func (l *loaded) listSections(f *file, types schema.Types) []decode.Section {
 	}
 	for _, v := range k.secrets() {
 		l.manifest.Secrets = append(l.manifest.Secrets, v.Text)
+		l.env.HideListed(v)
 	}
 	if f == l.sources.main {
 		l.keys = k

@@ -51,6 +51,9 @@ type SavedPlan struct {
 	StateDir   string `json:"state_dir,omitempty"`
 	Key        string `json:"key,omitempty"` // keyed sum of the schema, which tells the state directories apart
 
+	// HidesListed is true if the diffs hid Manifest.ListedValues. Releases before 0.11 showed these values.
+	HidesListed bool `json:"hides_listed,omitempty"`
+
 	Decisions []SavedDecision `json:"decisions"`
 }
 
@@ -83,7 +86,7 @@ func (k KeyedSum) of(text string) string {
 // SavePlan returns a saved plan with the results of a preview.
 func SavePlan(m *Manifest, files PlannedFiles, position string, selection Selection, results []Result, sum KeyedSum) SavedPlan {
 	s := SavedPlan{Schema: SavedSchema, Manifest: m.Path, Hash: sum(m.Hash), Files: files, Identity: m.Identity, Position: position, Selection: selection}
-	s.Library = map[string]string{}
+	s.Library, s.HidesListed = map[string]string{}, len(m.ListedValues) > 0
 	for name, files := range m.Library {
 		s.Library[name] = sum(files)
 	}

@@ -138,9 +138,7 @@ func (e *Env) evaluateVariable(v *variable) (any, Found, bool) {
 	}
 	v.value = result
 	e.noteCredentials(v, result)
-	if v.secret {
-		e.hide(result)
-	}
+	e.hideValueOf(v, result)
 	if v.secret && !v.required && result == "" && v.given.value == nil && v.hasExpression() {
 		e.sink.Note(newFrame(v.file, "vars").Problem(v.pos, fmt.Sprintf("the secret %s is empty", v.name), "drop :- from its default, so that a run without the value fails"))
 	}
@@ -307,7 +305,7 @@ func (e *Env) checkEnum(f Frame, v *variable, result any, pos model.Pos, uses []
 		}
 		suggestion := cmp.Or(entry.DidYouMean(e.suggest(text, allowed)), "give one of "+strings.Join(allowed, ", "))
 		shown := parse.Quote(text)
-		if v.secret {
+		if v.secret || v.isListed {
 			shown, suggestion = "***", "the enum of a secret is not shown"
 		}
 		p := f.Problem(pos, fmt.Sprintf("%s: %s is not in its enum", v.name, shown), suggestion)

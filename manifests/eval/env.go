@@ -46,6 +46,7 @@ type Env struct {
 	settings  settingsFound
 	caches
 	secrets entry.Secrets
+	listed  listed
 
 	credentials entry.Secrets // see Credentials
 
@@ -281,10 +282,10 @@ func (e *Env) gatherFacts(f Frame, n *yaml.Node) bool {
 }
 
 // hide redacts the texts and numbers of a value.
-func (e *Env) hide(v any) { secretparts.Hide(v, e.addSecret) }
+func (e *Env) hide(v any) { secretparts.Hide(v, e.addDeclared) }
 
 // hideDefault redacts the default of a secret before its expressions are evaluated.
-func (e *Env) hideDefault(v any) { secretparts.HideDefault(v, e.addSecret) }
+func (e *Env) hideDefault(v any) { secretparts.HideDefault(v, e.addDeclared) }
 
 // isUnknown is asked before a fact or the environment is read. It reports whether they are those
 // of another machine. From then on, loading goes as it does without an encrypted file.
@@ -296,8 +297,6 @@ func (e *Env) isUnknown() bool {
 // give gives a variable a value. That of a secret is redacted at once, before a
 // message can show it.
 func (e *Env) give(v *variable, g given) {
-	if v.secret {
-		e.hide(g.value)
-	}
+	e.hideValueOf(v, g.value)
 	v.given = g
 }

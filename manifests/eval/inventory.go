@@ -29,7 +29,7 @@ func (e *Env) givenInventory() *inventory.Inventory {
 	if e.hosts.given == nil {
 		return nil
 	}
-	return e.hosts.given()
+	return e.hideListedOfHosts(e.hosts.given())
 }
 
 // openInventory returns the inventory, or a single-host inventory if none was given. It returns nil if this machine's name

@@ -43,7 +43,8 @@ func New(in outside.Inputs, files []Source, partial bool, sink *entry.Sink) *Env
 		e.edition, e.jinja.Rules = main.Edition, inventory.NewRules(outside.ReadAnsible(main.Root))
 		e.lookedUp.dir, e.lookedUp.shownDir = files[len(files)-1].Dir, filepath.Dir(main.Path)
 	}
-	e.hidden.All = listSecretsOfEnvironment(files, in.Environ)
+	secretNames := listNamesUnderSecrets(files)
+	e.hidden.All = listSecretsOfEnvironment(secretNames, in.Environ)
 	e.openScopes(files)
 	unscoped := map[*parse.File]bool{} // files that see no value of an include
 	on := slices.DeleteFunc(slices.Clone(files), func(f Source) bool { return f.IsOff })
@@ -56,6 +57,9 @@ func New(in outside.Inputs, files []Source, partial bool, sink *entry.Sink) *Env
 	}
 	e.declareRoles(slices.Concat(on, off), main)
 	e.keepSecrets()
+	for _, name := range secretNames {
+		e.markListed(name)
+	}
 	unread := !e.giveVarsFrom(on, in)
 	e.displaced.isVarsFromLocked = e.locked
 	unread = e.giveAll(in) || unread
@@ -81,17 +85,25 @@ func New(in outside.Inputs, files []Source, partial bool, sink *entry.Sink) *Env
 	return e
 }
 
-// listSecretsOfEnvironment returns the values of the environment variables that the files name under secrets.
-func listSecretsOfEnvironment(files []Source, environ []string) (values []string) {
-	env := outside.Environ{List: environ}
+// listNamesUnderSecrets returns the entries of the key `secrets` in all files, with expressions unevaluated.
+func listNamesUnderSecrets(files []Source) (names []string) {
 	for _, f := range files {
-		if names := parse.Lookup(f.Root, "secrets"); names != nil {
-			value.EachScalar(outside.Plain(names), func(scalar any) {
+		if under := parse.Lookup(f.Root, "secrets"); under != nil {
+			value.EachScalar(outside.Plain(under), func(scalar any) {
 				name, _ := value.Text(scalar)
-				if text, ok := env.Get(name); ok {
-					values = append(values, text)
-				}
+				names = append(names, name)
 			})
+		}
+	}
+	return names
+}
+
+// listSecretsOfEnvironment returns the values of the named environment variables.
+func listSecretsOfEnvironment(names, environ []string) (values []string) {
+	env := outside.Environ{List: environ}
+	for _, name := range names {
+		if text, ok := env.Get(name); ok {
+			values = append(values, text)
 		}
 	}
 	return values

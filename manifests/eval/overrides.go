@@ -156,9 +156,7 @@ func (o *overriding) checkBlock(b overridesBlock) bool {
 // checkOverride reports a value that the variable cannot have. The type of a value
 // with expressions is checked when it is used.
 func (o *overriding) checkOverride(f Frame, v *variable, n *yaml.Node) {
-	if v.secret {
-		o.hideDefault(outside.PlainWithNull(n))
-	}
+	o.hideWritten(v, n)
 	if expressions.AreIn(n) || f.File.HoldsValues && outside.ListCiphertexts(n) != nil {
 		o.unchecked = append(o.unchecked, override{file: f.File, node: n, scope: f.Scope})
 		return

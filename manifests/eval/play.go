@@ -154,6 +154,7 @@ func (e *Env) take(v, from *variable) {
 		g.by = from.pos.File
 	}
 	v.secret, v.isSetting = v.secret || from.secret, from.isSetting
+	v.isListed = v.isListed || from.isListed
 	e.give(v, g)
 }
 

@@ -79,6 +79,7 @@ type declaration struct {
 	isFromDisabledInclude bool // an include whose when is false gives its value
 
 	isVerbatim bool // see Declared.KeepVerbatim
+	isListed   bool // the key `secrets` names it; see listed.go
 }
 
 // given is the value of a variable from outside.

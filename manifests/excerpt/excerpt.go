@@ -18,6 +18,7 @@ type Writer struct {
 	// With secret variables, a line that cannot be read may give one of them its value, in any file.
 	hasSecrets bool
 	files      []*parse.File
+	listed     []string // the entries of `secrets`
 	redactor   *secret.Redactor
 	words      map[string]bool    // in the secrets
 	hidden     map[string]*hidden // by the path of a file; filled on first use
@@ -25,7 +26,10 @@ type Writer struct {
 
 // New returns a writer for problems in files that keeps secrets out of them.
 func New(files []*parse.File, secrets []string) *Writer {
-	w := &Writer{files: files, hasSecrets: slices.ContainsFunc(files, declaresSecrets), hidden: map[string]*hidden{}}
+	w := &Writer{files: files, listed: listNames(files), hidden: map[string]*hidden{}}
+	for _, f := range files {
+		w.hasSecrets = w.hasSecrets || declaresSecrets(f) || setsListed(f, w.listed)
+	}
 	w.redactor, _ = secret.New(secrets)
 	for _, text := range word().FindAllString(strings.Join(secrets, " "), -1) {
 		w.words = entry.Put(w.words, text, true)
@@ -39,14 +43,7 @@ func New(files []*parse.File, secrets []string) *Writer {
 func SecretValues(names, environ []string, files []*parse.File, broken bool) []string {
 	names = slices.Clone(names)
 	if broken {
-		for _, f := range files {
-			if !strings.Contains(f.Text.All, "secrets") {
-				continue // the search below takes a second for a large file
-			}
-			for _, block := range secretsKey().FindAllString(f.Text.All, -1) {
-				names = append(names, variableName().FindAllString(block, -1)...)
-			}
-		}
+		names = append(names, listNames(files)...)
 	}
 	var values []string
 	for _, pair := range environ {
@@ -55,6 +52,20 @@ func SecretValues(names, environ []string, files []*parse.File, broken bool) []s
 		}
 	}
 	return values
+}
+
+// listNames returns every word under a key called secrets in the files. It works without a tree.
+func listNames(files []*parse.File) (names []string) {
+	for _, f := range files {
+		if !strings.Contains(f.Text.All, "secrets") {
+			continue // the search below takes a second for a large file
+		}
+		for _, block := range secretsKey().FindAllString(f.Text.All, -1) {
+			_, entries, _ := strings.Cut(block, ":")
+			names = append(names, variableName().FindAllString(entries, -1)...)
+		}
+	}
+	return names
 }
 
 var (
@@ -117,7 +128,7 @@ func (w *Writer) linesOf(path string) *hidden {
 	h := &hidden{all: true}
 	for _, f := range w.files {
 		if f.Path == path && (f.Root != nil || !w.hasSecrets) {
-			h = findHidden(f)
+			h = findHidden(f, w.listed)
 		}
 	}
 	w.hidden[path] = h

@@ -1,6 +1,7 @@
 package excerpt
 
 import (
+	"slices"
 	"strings"
 
 	"gopkg.in/yaml.v3"
@@ -18,15 +19,15 @@ type hidden struct {
 
 // findHidden finds the lines of sensitive resources and secret variables: of every map with
 // such a key, whatever it belongs to, and of the anchors that it uses. When defaults
-// set sensitive, or the file is not valid YAML, it hides the whole file.
-func findHidden(f *parse.File) *hidden {
+// set sensitive, or the file is not valid YAML, it hides the whole file. listed are the entries of `secrets`.
+func findHidden(f *parse.File, listed []string) *hidden {
 	h := &hidden{text: &f.Text, lines: map[int]bool{}}
 	switch {
-	case !strings.Contains(f.Text.All, "sensitive") && !declaresSecrets(f):
+	case !strings.Contains(f.Text.All, "sensitive") && !declaresSecrets(f) && !setsListed(f, listed):
 	case f.Root == nil:
 		h.all = true
 	default:
-		v := visitor{hidden: h, sensitive: map[*yaml.Node]bool{}}
+		v := visitor{hidden: h, sensitive: map[*yaml.Node]bool{}, listed: listed}
 		v.findMaps(f.Root, false)
 		v.visit(f.Root, false)
 		v.hideUpTo(strings.Count(f.Text.All, "\n") + 1)
@@ -39,10 +40,18 @@ func declaresSecrets(f *parse.File) bool {
 	return strings.Contains(f.Text.All, "secret:") || strings.Contains(f.Text.All, `"secret"`)
 }
 
+// setsListed reports whether a file may give a value to a variable that `secrets` names. It works without a tree.
+func setsListed(f *parse.File, listed []string) bool {
+	return slices.ContainsFunc(listed, func(name string) bool {
+		return strings.Contains(f.Text.All, name+":") || strings.Contains(f.Text.All, name+`":`)
+	})
+}
+
 // visitor walks one file to fill its hidden lines.
 type visitor struct {
 	*hidden
 	sensitive map[*yaml.Node]bool
+	listed    []string
 	last      int  // line of the node before
 	inside    bool // that node belongs to a sensitive map
 }
@@ -64,6 +73,8 @@ func (v *visitor) findMaps(n *yaml.Node, inside bool) {
 				v.sensitive[n] = true
 			case key.Value == schema.Reserved && containsKey(value, "sensitive"):
 				v.all = true
+			case slices.Contains(v.listed, key.Value):
+				v.sensitive[value] = true
 			}
 		}
 	}

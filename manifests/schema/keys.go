@@ -36,7 +36,7 @@ A map has the paths under file, and describes the rollout with limit, order, bat
 	{Name: "fail_fast", Kind: model.Bool, Default: "false", Meaning: "start no further resource after the first failure, except a command with closes", Example: "true"},
 	{Name: "clean_env", Kind: model.Bool, Default: "false", Meaning: "give commands only PATH, HOME, USER, LOGNAME, SHELL and LANG, instead of settle's environment", Example: "true"},
 	{Name: "secrets", Kind: model.Lines, Meaning: "names of environment variables whose values are redacted in all output",
-		More: `This covers values in settle's own environment and values that environment properties set. Values shorter than four characters cannot be redacted.`, Example: "[DEPLOY_TOKEN]"},
+		More: `This covers values in settle's own environment and values that environment properties set. If an entry names a variable under vars, its value is redacted too. Values shorter than four characters cannot be redacted.`, Example: "[DEPLOY_TOKEN]"},
 	{Name: "on_missing_state", Kind: model.Choice, Choices: []string{"ignore", "refresh", "fail"}, Default: "ignore", Meaning: "what a run without earlier state does. With refresh, settle refreshes every subscriber once. With fail, it exits 73",
 		More: `For machines that lose the state directory but keep what the manifest changed. The first run on a new machine has no state either.`, Example: "refresh"},
 	{Name: "include", Kind: model.Includes, Meaning: "files with further resources of this manifest; they come before its own",

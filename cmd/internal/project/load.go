@@ -36,6 +36,7 @@ type Loaded struct {
 	Files            *argfiles.Files  // reads the manifest and its includes
 	Secrets          []string         // the values of the manifest's secrets
 	Redactor         *secret.Redactor // of the secrets; nil without secrets
+	UnlistedRedactor *secret.Redactor // like Redactor, but without model.Manifest.ListedValues
 
 	Problems, Warnings model.Problems
 	Failure            *exit.Refusal // why the manifest did not load
@@ -179,7 +180,7 @@ func (l *Loaded) decode(ctx context.Context) {
 	m, problems, warnings := read.Manifest, l.checkPeers(&read), read.Warnings
 	if m != nil {
 		warnings = dropRefreshed(warnings, m, o.Refresh)
-		warnings = append(warnings, l.makeRedactor(m, src.Environ)...)
+		warnings = append(warnings, l.makeRedactors(m, src.Environ)...)
 		l.FactsAtLoad.SetUnrequested(read.RequestedFacts)
 		for _, err := range l.FactsAtLoad.SetUnread(m, read.Facts) {
 			warnings = append(warnings, l.newWarning(l.Redactor.Redact(err.Error()), ""))
@@ -284,8 +285,7 @@ func (o *LoadOptions) RefuseUnreadable(path string, err error) *Loaded {
 // makeRedactor builds the redactor for a manifest's secrets: the values that settle's
 // own environment and the manifest give to their names. It returns warnings for
 // values that cannot be redacted.
-func (l *Loaded) makeRedactor(m *model.Manifest, environ []string) []model.Problem {
-	values := m.SecretValues
+func (l *Loaded) makeRedactor(m *model.Manifest, values, environ []string) []model.Problem {
 	for _, name := range m.Secrets {
 		for _, pair := range environ {
 			if value, ok := strings.CutPrefix(pair, name+"="); ok && value != "" {

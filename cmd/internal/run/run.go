@@ -116,6 +116,7 @@ func (j *Request) Run(ctx context.Context, l *scope.Project, show Progress) exit
 }
 
 func (j *Request) newRun(l *scope.Project, show Progress) *run {
+	j.followEarlierRedaction(l)
 	shared := &scope.Run{
 		Project: l, World: j.World(), Progress: show,
 		IsPlan: j.Mode == mode.Plan, Selection: j.Selection, SkipGuards: j.SkipGuards, Again: j.Again, Strict: j.Strict && j.Mode == mode.Apply,

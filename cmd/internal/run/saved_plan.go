@@ -44,6 +44,16 @@ func (j *Request) followPlan(saved *model.SavedPlan) {
 	j.saved, j.planned = saved, saved.DecisionsByID()
 }
 
+// followEarlierRedaction keeps a saved plan valid whose diffs showed the variables that `secrets` names. The resource types
+// then do not redact these values, so masks hide them in the output of commands.
+func (j *Request) followEarlierRedaction(l *scope.Project) {
+	if j.saved == nil || j.saved.HidesListed || l.Whole == nil {
+		return
+	}
+	l.ShowsListed = true
+	j.Masks.Add(l.Whole.ListedValues...)
+}
+
 // checkSavable refuses to save a plan for a manifest without state, because applying it later compares
 // the state, and one that does not know which resources exist.
 func (j *Request) checkSavable(l *scope.Project) {

@@ -29,6 +29,10 @@ type Project struct {
 	InputFiles *inputs.Memory      // the input files of the manifest's commands
 	Forced     []string            // ids of the commands that settle task --force runs in the current turn
 
+	// ShowsListed makes the resource types use UnlistedRedactor, so that their diffs equal those of a saved plan without
+	// model.SavedPlan.HidesListed. Reports still hide the values.
+	ShowsListed bool
+
 	InventoryFiles []string // absolute paths of the inventory and variable files that `settle validate` has read
 
 	// Package lockout provides these two, and the resource types read them; see resources.World.

@@ -185,6 +185,9 @@ func (h *Hold) isConnectedEdit(e *Edits, r *model.Resource) bool {
 func (h *Hold) endByHeldChange(o ReviewInput) string {
 	for n := range o.Planned {
 		r, planned := &o.Part.Resources[n], &o.Planned[n]
+		if len(o.Whole.ListedValues) > 0 {
+			h.dropRedactedFingerprint(r, planned)
+		}
 		switch id := r.ID(); {
 		case !h.HasChange(id) || !h.reviewChange(o.Edits, r, planned):
 		case o.Edits.isEditedByUser(id):
@@ -196,6 +199,19 @@ func (h *Hold) endByHeldChange(o ReviewInput) string {
 		}
 	}
 	return ""
+}
+
+// dropRedactedFingerprint lets only an edit end the hold of r, if its planned change has a hidden value. Before settle 0.11,
+// a fingerprint included the variables that `secrets` names, so it differs now, and no longer changes with their values.
+func (h *Hold) dropRedactedFingerprint(r *model.Resource, planned *model.Result) {
+	held := h.Changes[r.ID()]
+	isPending := planned.Status == model.WouldRun || planned.Status == model.WouldRefresh
+	if held == "" || findGoal(held) != "" || !isPending {
+		return
+	}
+	if strings.Contains(r.Spec.About().Command+planned.Diff+planned.Reason, hidden) {
+		h.Changes[r.ID()] = ""
+	}
 }
 
 // reviewChange reports whether a held resource would now make a different change, or none, which ends the hold. Otherwise

@@ -1,0 +1,151 @@
+package eval
+
+import (
+	"slices"
+
+	"gopkg.in/yaml.v3"
+
+	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/manifests/internal/secretparts"
+	"github.com/settle-cm/settle/manifests/outside"
+	"github.com/settle-cm/settle/manifests/parse"
+	"github.com/settle-cm/settle/model"
+)
+
+// The key `secrets` names environment variables. If an entry also names a variable of the manifest, that variable is
+// "listed", and its values are hidden. It does not get `secret: true`, because that has further effects which could make
+// a working manifest invalid: for example, other hosts cannot read a secret variable from the inventory.
+
+// listed is the state for the variables that `secrets` names.
+type listed struct {
+	names    map[string]bool // all entries of `secrets`
+	values   map[string]bool // the values of listed variables
+	declared map[string]bool // the values that are secret for another reason
+}
+
+// addDeclared redacts a value of a secret variable, a secret fact or an encrypted file.
+func (e *Env) addDeclared(text string) {
+	e.listed.declared = entry.Put(e.listed.declared, text, true)
+	e.addSecret(text)
+}
+
+// addListed redacts a value of a listed variable.
+func (e *Env) addListed(text string) {
+	e.listed.values = entry.Put(e.listed.values, text, true)
+	e.addSecret(text)
+}
+
+// hideValueOf redacts a value of v, if v is secret or listed.
+func (e *Env) hideValueOf(v *variable, of any) {
+	if v.secret {
+		e.hide(of)
+	} else if v.isListed {
+		secretparts.Hide(of, e.addListed)
+	}
+}
+
+// hideWritten is like hideValueOf for a default or an override whose expressions are not evaluated yet.
+func (e *Env) hideWritten(v *variable, n *yaml.Node) {
+	if v.secret {
+		e.hideDefault(outside.PlainWithNull(n))
+	} else if v.isListed {
+		secretparts.HideDefault(outside.PlainWithNull(n), e.addListed)
+	}
+}
+
+// findNamed returns the variables with a name: the manifest's variable, and those to which includes give a value.
+func (e *Env) findNamed(name string) []*variable {
+	found := []*variable{e.vars.byName[name]}
+	for _, s := range e.vars.scopes {
+		found = append(found, s.vars[name])
+	}
+	return slices.DeleteFunc(found, func(v *variable) bool { return v == nil })
+}
+
+// markListed marks the variables that an entry of `secrets` names, and redacts the values that they already have.
+func (e *Env) markListed(name string) {
+	if e.listed.names[name] {
+		return
+	}
+	e.listed.names = entry.Put(e.listed.names, name, true)
+	for _, v := range append(e.findNamed(name), e.undeclared[name]) {
+		if v == nil || v.secret {
+			continue
+		}
+		v.isListed = true
+		if v.fallback != nil {
+			e.hideWritten(v, v.fallback)
+		}
+		for _, o := range v.overrides {
+			e.hideWritten(v, o.node)
+		}
+		e.hideValueOf(v, []any{v.given.value, v.value})
+	}
+}
+
+// hideListedOfHosts returns an inventory like inv, which also redacts the values that other hosts have for a listed
+// variable.
+func (e *Env) hideListedOfHosts(inv *outside.Inventory) *outside.Inventory {
+	if inv == nil || inv.Values == nil || len(e.listed.names) == 0 {
+		return inv
+	}
+	hiding := *inv
+	hiding.Values = func(name string, hosts []string) []outside.HostValue {
+		values := inv.Values(name, hosts)
+		for _, v := range values {
+			var document yaml.Node
+			if e.listed.names[name] && yaml.Unmarshal([]byte(v.YAML), &document) == nil && len(document.Content) > 0 {
+				secretparts.Hide(outside.PlainWithNull(document.Content[0]), e.addListed)
+			}
+		}
+		return values
+	}
+	return &hiding
+}
+
+// HideListed hides the values of the variable that an entry of `secrets` names, if there is such a variable. It adds a
+// note that advises `secret: true`, unless the variable only reads the environment variable with the same name.
+func (e *Env) HideListed(name model.Value) {
+	e.markListed(name.Text) // New has marked the entries without an expression
+	needsNote := func(v *variable) bool { return !v.secret && !v.readsOnlyEnvironment() }
+	if slices.ContainsFunc(e.findNamed(name.Text), needsNote) {
+		message := name.Text + " is a variable of the manifest; it counts as a secret, but this key is for environment variables"
+		subject := entry.Subject{Property: "secrets"}
+		e.sink.Note(subject.Problem(name.Pos, message, "declare it under vars with secret: true"))
+	}
+}
+
+// environmentRead matches ${env.NAME}, also with an empty fallback, and captures the name.
+var environmentRead = model.Pattern(`^\$\{\s*env\.(\w+)\s*(?::-|\?\?\s*(?:""|'')\s*)?\}$`)
+
+// readsOnlyEnvironment reports whether the value of v is the environment variable with the same name.
+func (v *variable) readsOnlyEnvironment() bool {
+	readsOther := func(s override) bool {
+		match := environmentRead().FindStringSubmatch(parse.Target(s.node).Value)
+		return match == nil || match[1] != v.name
+	}
+	sources := v.sources()
+	return v.given.value == nil && len(sources) > 0 && !slices.ContainsFunc(sources, readsOther)
+}
+
+// ListedValues returns the results of SecretValues that are hidden only because `secrets` names a variable. The origin of
+// a value that an expression has computed is not recorded, so such a value counts only if there are no other secrets.
+func (e *Env) ListedValues() (values []string) {
+	if len(e.listed.values) == 0 {
+		return nil
+	}
+	var environ []string
+	for name := range e.listed.names {
+		if text := e.environ.Asked(name); text != "" {
+			environ = append(environ, text)
+		}
+	}
+	hasOthers := len(e.listed.declared)+len(environ) > 0
+	for _, text := range e.secrets.Values() {
+		isDeclared := e.listed.declared[text] || slices.Contains(environ, text)
+		if !isDeclared && (e.listed.values[text] || !hasOthers) {
+			values = append(values, text)
+		}
+	}
+	return values
+}
