@@ -70,8 +70,8 @@ func (f *file) Check(ctx context.Context, ask model.Ask) (model.Decision, error)
 		if ask.Early && f.kind == disk.Missing { // what a resource upstream creates there is removed
 			d.Action = model.ActionRemove
 		}
-		if ask.RemembersState && !heldSecret(ask.LastState) && f.declaresSecret() {
-			d.LastState = ask.LastState + secretMark // settle has not written it, or not as a secret
+		if ask.RemembersState && f.declaresSecret() && f.markSecret(ask) != ask.LastState {
+			d.LastState = f.markSecret(ask) // settle has not written it, or not as a secret
 			if f.kind == disk.Regular {
 				d.Traces = slices.Insert(d.Traces, 0, model.Trace{Object: model.PathObject(f.path), Proof: f.prove(&comparison{desired: f.desired(), sensitive: f.sensitive})})
 			}

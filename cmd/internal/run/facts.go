@@ -13,6 +13,8 @@ import (
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/engine"
+	"github.com/settle-cm/settle/providers/journal"
+	"github.com/settle-cm/settle/resources/file"
 )
 
 // readFactsEarly reads facts before the run and reloads the manifest with them. It plans the resources that each fact requires,
@@ -89,6 +91,7 @@ func (r *run) readFacts(ctx context.Context, ready []string) {
 // updateForNames updates the state for resources whose names have changed: corrected commands, and names with a fact that
 // has now been read. It returns the records to append to the journal.
 func (m *runState) updateForNames(l *scope.Project, hasWalked bool) []model.Record {
+	marks := file.MoveSecretMarks(l.Whole, &m.Memory, journal.Key(l.Store.Dir))
 	if m.locked == nil {
 		l.Facts.MoveRefreshes(l.Whole, m.Owed, &m.Memory, l.Report.Run)
 		state.FollowRenames(l.Whole, &m.Memory)
@@ -101,5 +104,6 @@ func (m *runState) updateForNames(l *scope.Project, hasWalked bool) []model.Reco
 	}
 	refreshes := l.Facts.MoveRefreshes(l.Whole, owed, &m.Memory, l.Report.Run)
 	renames := state.FollowRenames(l.Whole, &m.Memory)
-	return slices.Concat(refreshes, renames, l.Facts.DropLastStates(l.Whole, &m.Memory))
+	dropped := file.KeepSecretMarks(l.Whole, &m.Memory, l.Facts.DropLastStates(l.Whole, &m.Memory))
+	return slices.Concat(refreshes, renames, marks, dropped)
 }
