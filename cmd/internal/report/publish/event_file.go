@@ -1,6 +1,12 @@
 package publish
 
-import "bufio"
+import (
+	"bufio"
+
+	"github.com/settle-cm/settle/cmd/internal/redact"
+	"github.com/settle-cm/settle/cmd/internal/runinfo"
+	"github.com/settle-cm/settle/model"
+)
 
 // eventFile is a report file of the format jsonl. Events may need more memory than
 // there is, so they are written at once. The file gets its name at the end.
@@ -37,4 +43,33 @@ func (e *eventFile) close() error {
 		e.err = e.buf.Flush()
 	}
 	return e.file.close(e.err)
+}
+
+// redactEvent returns e with the secrets redacted in the same fields as in the history. It modifies nothing that e
+// points to.
+func redactEvent(e runinfo.Event, secrets *redact.Set) runinfo.Event {
+	if e.Line != nil {
+		e.Line = new(redactOutputLine(*e.Line, secrets))
+	}
+	if e.Resource != nil {
+		e.Resource = secrets.RedactResource(e.Resource)
+	}
+	if e.Report != nil {
+		e.Report = new(secrets.RedactReport(*e.Report))
+	}
+	return e
+}
+
+// escapedColor matches a colour code in the line of an event, where control characters are already escaped.
+var escapedColor = model.Pattern(`\\x1b(\[[0-9;:]*[mK]|\(B)`)
+
+// redactOutputLine redacts the line of an event. If a colour code splits a secret, the line loses its colour codes.
+func redactOutputLine(line string, secrets *redact.Set) string {
+	redacted := string(secrets.RedactLine([]byte(line)))
+	if plain := escapedColor().ReplaceAllString(redacted, ""); plain != redacted {
+		if hidden := secrets.Redact(plain); hidden != plain {
+			return hidden
+		}
+	}
+	return redacted
 }

@@ -153,13 +153,16 @@ func (h *Hosts) Close(runs []runinfo.HostRun) error {
 	forPeople := redactRuns(runs, p.EnvironSecrets)
 	titled := render.HostReports(forPeople, "")
 	all := []error{p.pipeline.writeOutputs(titled)}
+	for i := range runs {
+		p.noteHiddenOutput(runs[i].Host, &runs[i].Report)
+	}
 	events := p.files.events
 	for _, file := range p.Files {
 		var err error
 		if file.Format == "jsonl" {
 			err, events = events[0].close(), events[1:]
 		} else {
-			err = writeReport(file.Path, renderHosts(file, runs, forPeople))
+			err = writeReport(file.Path, renderHosts(file, forPeople))
 		}
 		if err != nil {
 			all = append(all, fmt.Errorf("write report %s: %w", file.Path, replace.ExplainError(err)))
@@ -172,13 +175,9 @@ func (h *Hosts) Close(runs []runinfo.HostRun) error {
 	return errors.Join(all...)
 }
 
-// renderHosts returns the content of a report file. forPeople is runs with secret environment values redacted, for
-// human-readable formats.
-func renderHosts(file File, runs, forPeople []runinfo.HostRun) []byte {
+// renderHosts returns the content of a report file.
+func renderHosts(file File, runs []runinfo.HostRun) []byte {
 	format, _ := render.FindFormat(file.Format) // validated by File.UnmarshalText
-	if format.ForPeople {
-		runs = forPeople
-	}
 	if file.Format == "json" {
 		return render.HostsJSON(runs)
 	}

@@ -51,7 +51,7 @@ type Options struct {
 	IsUnselected func(model.Problem) bool
 
 	Masks          *redact.Set // the values that commands have masked; may be nil
-	EnvironSecrets *redact.Set // hidden only in what people read; may be nil
+	EnvironSecrets *redact.Set // hidden everywhere but in the JSON on standard output; may be nil
 }
 
 // Run is the run of one manifest. Manifest is nil when it was refused.
@@ -125,11 +125,11 @@ func (p *Publisher) writeEvent(e runinfo.Event) {
 	defer p.mu.Unlock()
 	p.seq++
 	e.Seq, e.Time = p.seq, time.Now().UTC()
-	line := render.Line(e)
-	p.files.writeEvent(line)
-	if line = p.pipeline.EscapeJSON(line); p.Output != "jsonl" {
+	p.files.writeEvent(e, p.EnvironSecrets)
+	if p.Output != "jsonl" {
 		return
 	}
+	line := p.pipeline.EscapeJSON(render.Line(e))
 	if e.Type == runinfo.EventOutput {
 		p.Out.Buffer(func(buffered []byte) []byte { return append(buffered, line...) })
 	} else {
@@ -358,6 +358,9 @@ func PrintProblems(c *terminal.Console, r *model.Report, quiet bool) {
 // be written.
 func (p *Publisher) WriteFiles(families []render.Family) error {
 	all := p.allReports()
+	for i := range all {
+		p.noteHiddenOutput("", &all[i])
+	}
 	return errors.Join(p.files.write(all, families, p.EnvironSecrets), p.pipeline.writeOutputs(all))
 }
 
