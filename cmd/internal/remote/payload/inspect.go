@@ -49,6 +49,7 @@ type inspection struct {
 	isOwn    bool                  // the load read the inventory or used lookup('vars'), so hosts cannot share it
 
 	valueTexts [][]byte // contents of the variable files
+	sentTexts  [][]byte // Texts without the files that the host does not get; nil if the manifest is invalid
 
 	hostname  string // "" unless the load read the host's facts
 	lacksFact bool   // a template read an Ansible fact that was not gathered
@@ -212,6 +213,7 @@ func (i *inspector) inspectOnce(ctx context.Context, h *hosts.Host, machine *wir
 	if found.Inspection, src, err = i.site.Inspect(ctx, given); err != nil || found.Manifest == nil {
 		return found, err
 	}
+	found.sentTexts = found.Texts
 	i.keepOffFilesBehind(ctx, given, found)
 	if site.MayBeInside(found.Places, "") {
 		found.relative, err = site.ExplainInside(ctx, src, "")

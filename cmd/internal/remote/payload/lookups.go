@@ -100,7 +100,7 @@ func (i *inspector) keepOffFilesBehind(ctx context.Context, src manifests.Source
 		return read(path)
 	}
 	if without, _, err := i.site.Inspect(ctx, src); err == nil && haveSameResources(found.Manifest, without.Manifest) {
-		found.Named = without.Named
+		found.Named, found.sentTexts = without.Named, without.Texts
 	}
 }
 

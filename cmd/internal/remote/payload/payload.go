@@ -301,6 +301,7 @@ func (p *Payload) prepare(ctx context.Context, h *hosts.Host, describe func(ansi
 		request.Project = wire.Project{Name: found.Manifest.Name, FormerName: found.Manifest.FormerName, Edition: found.Manifest.Edition}
 	}
 	request.VarFiles, request.Inventory.Answers = p.inspector.varFiles(h), found.answers
+	request.SiteTexts = found.sentTexts
 	calls := p.newCallServer(ctx, h)
 	request.OnceNotes = slices.Concat(p.noteSeeds(pack), p.noteKeysInProject(h), calls.noteFiles())
 	for name, fate := range pack.Held {

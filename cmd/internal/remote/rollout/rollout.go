@@ -67,6 +67,7 @@ type Run struct {
 
 	stopsAtUnreachable bool
 	drains             []drain // indexed like Hosts
+	sentSecrets        sentSecrets
 }
 
 type session struct {
@@ -264,7 +265,7 @@ func (r *Run) completeRequest(n int, request *wire.Request, earlier *runinfo.Ear
 		request.HostFlags = r.ListHostFlags(&r.Hosts[n])
 	}
 	request.RebootTimeout = r.RebootTimeout
-	request.JobLog, request.EnvironSecrets = r.JobLog, listSentSecrets(request)
+	request.JobLog, request.EnvironSecrets = r.JobLog, r.sentSecrets.list(request)
 	request.Earlier = earlier
 	if earlier != nil { // the host recorded the --refresh flags before the reboot
 		request.Args = slices.DeleteFunc(slices.Clone(request.Args), func(arg string) bool { return strings.HasPrefix(arg, "--refresh=") })

@@ -72,6 +72,8 @@ type Request struct {
 	JobLog runinfo.LogOptions `json:"job_log"` // from the controller's environment, not the host's
 	// EnvironSecrets are the values of the controller's variables such as NPM_TOKEN that this request contains anyway.
 	EnvironSecrets []string `json:"environ_secrets,omitempty"`
+	// SiteTexts are the files of Site that a load on the controller has read. They are searched for EnvironSecrets.
+	SiteTexts [][]byte `json:"-"`
 
 	Beat     Beat           `json:"beat"`
 	Checkout model.Checkout `json:"checkout"`
