@@ -134,7 +134,7 @@ func (t *turn) attempt(ctx context.Context) {
 	}
 	w.opts.Guards.Expire()
 	t.result = t.rest(ctx, t.stage)
-	w.failOnWarnings(t.task.Resource, &t.result)
+	t.failOnWarnings()
 
 	ledgerErr := w.ledger.Conclude(intent, &t.result)
 	recorderErr := w.run.Recorder.EndStep(ctx, step, &t.result, len(t.checked.Traces))
@@ -171,6 +171,21 @@ func (w *Walk) failOnWarnings(r *model.Resource, o *model.Result) {
 	o.Ignored = r.IgnoreFailure
 	o.Refreshes = model.No
 	o.Reason = o.Warnings[0] + " (--strict)"
+}
+
+// failOnWarnings is Walk.failOnWarnings for a node that was applied. The failure also says what has changed, because the
+// summary no longer counts the resource as changed. For a command, the report shows that it has run.
+func (t *turn) failOnWarnings() {
+	applied := t.result
+	t.walk.failOnWarnings(t.task.Resource, &t.result)
+	isHidden := applied.Status == model.Changed && t.result.Status == model.Failed
+	if !isHidden || applied.Exit != nil {
+		return
+	}
+	t.result.Reason += "; the change was already made"
+	if applied.Reason != t.checked.Reason { // Run has described the change
+		t.result.Reason += ": " + applied.Reason
+	}
 }
 
 // recordUnchanged writes the ownership records for a resource that needs no change.
