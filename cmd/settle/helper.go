@@ -191,6 +191,8 @@ func (c *helperTestCommand) run(a *app) []exit.Ending {
 	}
 	if !a.Quiet || r.Summary.Count[model.Failed] > 0 {
 		a.print(helpertest.Table(&r))
+	} else {
+		a.print(helpertest.Notes(&r))
 	}
 	e := exit.Ending{Report: &r}
 	e.Finish()

@@ -65,49 +65,80 @@ func (s *server) checkAuthorityExpiry(applied *contract.Reply) (notes, warnings 
 	return []string{"the CA of the server's certificate expires on " + formatExpiry(expiry) + ": the server then cannot connect" + advice}, nil
 }
 
-// guardAuthority checks the changes of a reply with a new ca. It returns an error if all of that ca has expired, and sets
-// change.isDistrusted if it does not trust the installed, valid certificate.
+// guardAuthority checks the changes of a reply with credentials. It returns an error if all of a new ca has expired. It
+// sets change.distrust if the changes replace a working certificate or CA by one that may not work.
 func (s *server) guardAuthority(r *contract.Reply, changes []change) error {
 	findReplaced := func(name string) int {
 		return slices.IndexFunc(changes, func(c change) bool { return c.replace && c.path == filepath.Join(s.sslDir(r), name) })
 	}
 	roots, _ := contract.ParseCertificates(r.CA) // Judge has refused a malformed ca
-	if len(roots) == 0 || findReplaced(caFile) < 0 {
+	if len(roots) == 0 {
 		return nil
 	}
-	now := s.w.Now()
 	last := slices.MaxFunc(roots, func(a, b *x509.Certificate) int { return a.NotAfter.Compare(b.NotAfter) })
-	if now.After(last.NotAfter) {
+	replacesCA := findReplaced(caFile) >= 0
+	if replacesCA && s.w.Now().After(last.NotAfter) {
 		return fmt.Errorf("refusing to install the reply's ca: it expired on %s; renew the CA, and let the helper return it", formatExpiry(last.NotAfter))
 	}
-	installed, _, _ := s.readIfThere(filepath.Join(s.sslDir(r), certificateFile)) // the comparison has reported an unreadable file
-	chain, _ := contract.ParseCertificates(installed)
-	if len(chain) == 0 || now.After(chain[0].NotAfter) || findAuthorityExpiry(installed, r.CA).After(now) {
+	if !replacesCA && findReplaced(certificateFile) < 0 {
 		return nil
 	}
-	previous, _, _ := s.readIfThere(filepath.Join(s.sslDir(r), caFile))
-	if expiry := findAuthorityExpiry(installed, previous); !expiry.IsZero() && now.After(expiry) { // there is nothing to go back to
-		return nil
-	}
+	found := s.findDistrust(r, replacesCA)
 	for _, name := range []string{caFile, certificateFile, keyFile} { // a restored certificate needs its key
-		if at := findReplaced(name); at >= 0 {
-			changes[at].isDistrusted = changes[at].have.Kind != disk.Missing
+		if at := findReplaced(name); at >= 0 && changes[at].have.Kind != disk.Missing {
+			changes[at].distrust = found
 		}
 	}
 	return nil
 }
 
-// noteDistrusted returns a note if changes replace credentials that the new ca does not trust.
+// distrust says which certificate a reply's ca does not trust. The installed credentials then get a backup.
+type distrust int
+
+const (
+	noDistrust distrust = iota
+	distrustsInstalled
+	distrustsReturned // although it trusts the installed certificate
+)
+
+// findDistrust compares the reply's ca with both certificates. It returns noDistrust if the installed credentials have
+// expired, because a backup would not bring the server back.
+func (s *server) findDistrust(r *contract.Reply, replacesCA bool) distrust {
+	now := s.w.Now()
+	isTrusted := func(certificate string) bool { return findAuthorityExpiry(certificate, r.CA).After(now) }
+	installed, _, _ := s.readIfThere(filepath.Join(s.sslDir(r), certificateFile)) // the comparison has reported an unreadable file
+	chain, _ := contract.ParseCertificates(installed)
+	switch {
+	case len(chain) == 0 || now.After(chain[0].NotAfter):
+		return noDistrust
+	case isTrusted(installed) && !isTrusted(r.Certificate):
+		return distrustsReturned
+	case isTrusted(installed) || !replacesCA:
+		return noDistrust
+	}
+	previous, _, _ := s.readIfThere(filepath.Join(s.sslDir(r), caFile))
+	if expiry := findAuthorityExpiry(installed, previous); !expiry.IsZero() && now.After(expiry) {
+		return noDistrust
+	}
+	return distrustsInstalled
+}
+
+// noteDistrusted returns a note if changes replace credentials for which guardAuthority has set change.distrust.
 func (s *server) noteDistrusted(changes []change) []string {
 	var replaced []string
+	format := "the reply's ca does not trust the installed certificate, and the reply replaces %s; %s; " +
+		"unless the brokers trust the new CA, give the helper the previous CA, and apply again"
 	for i := range changes {
-		if changes[i].isDistrusted {
+		if changes[i].distrust != noDistrust {
 			replaced = append(replaced, s.name(changes[i].path))
+		}
+		if changes[i].distrust == distrustsReturned {
+			format = "the reply's ca trusts the installed certificate but not the new one, and the reply replaces %s; %s; " +
+				"unless the brokers trust the new certificate, let the helper sign with that ca, and apply again"
 		}
 	}
 	if replaced == nil {
 		return nil
 	}
-	return []string{fmt.Sprintf("the reply's ca does not trust the installed certificate, and the reply replaces %s; %s; "+
-		"unless the brokers trust the new CA, give the helper the previous CA, and apply again", strings.Join(replaced, ", "), s.describeBackup())}
+	return []string{fmt.Sprintf(format, strings.Join(replaced, ", "), s.describeBackup())}
 }

@@ -1,6 +1,7 @@
 package provision_test
 
 import (
+	"cmp"
 	"crypto/rand"
 	"crypto/x509"
 	"encoding/pem"
@@ -141,16 +142,20 @@ func TestWhatIsBackedUpAndReportedUnderQuiet(t *testing.T) {
 	s := newSite(t)
 	s.enroll(other)
 	withKey.Reply = map[string]any{"key": s.read("etc/ssl/private.pem"), "certificate": s.read("etc/ssl/certificate.pem")}
+	mixedUp := other
+	mixedUp.Reply = map[string]any{"ca": ca.CACert}
 	for name, row := range map[string]struct {
 		installed, returned signing
 		alert, kept         string
 	}{
-		"another CA":               {ca, other, "does not trust the installed certificate", "ssl/ca.pem ssl/certificate.pem"},
-		"another CA and key":       {ca, withKey, "does not trust", "ssl/ca.pem ssl/certificate.pem ssl/private.pem"},
-		"both CAs":                 {ca, joinCAs(other, ca), "", ""},
-		"a renewed CA":             {ca, s.reissue(ca, ca, 99*day), "", ""},
-		"an expired certificate":   {lapsed, other, "", ""},
-		"a policy written by hand": {ca, withoutPolicies, "no record of writing", "policies/a.policy"},
+		"another CA":                  {ca, other, "does not trust the installed certificate", "ssl/ca.pem ssl/certificate.pem"},
+		"another CA and key":          {ca, withKey, "does not trust", "ssl/ca.pem ssl/certificate.pem ssl/private.pem"},
+		"another signer":              {ca, mixedUp, "but not the new one", "ssl/certificate.pem"},
+		"another signer after expiry": {lapsed, mixedUp, "", ""},
+		"both CAs":                    {ca, joinCAs(other, ca), "", ""},
+		"a renewed CA":                {ca, s.reissue(ca, ca, 99*day), "", ""},
+		"an expired certificate":      {lapsed, other, "", ""},
+		"a policy written by hand":    {ca, withoutPolicies, "no record of writing", "policies/a.policy"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := newSite(t)
@@ -174,8 +179,38 @@ func TestWhatIsBackedUpAndReportedUnderQuiet(t *testing.T) {
 					t.Errorf("the backup of %s: %q, %v", file, got, err)
 				}
 			}
-			if s.read("etc/ssl/ca.pem") != row.returned.CACert {
+			if s.read("etc/ssl/ca.pem") != cmp.Or(row.returned.Reply["ca"], any(row.returned.CACert)) {
 				t.Error("the new ca is not installed")
+			}
+		})
+	}
+}
+
+func TestReplyWithoutACertificate(t *testing.T) {
+	ca := newSigning(t)
+	for name, row := range map[string]struct {
+		age       time.Duration // of a certificate for 300 days
+		missing   string
+		wantAlert string
+	}{
+		"a current certificate": {199 * day, "", ""},
+		"a due certificate":     {201 * day, "", "the installed one expires on"},
+		"an expired one":        {301 * day, "", "the installed one expired on"},
+		"none":                  {0, "certificate.pem", "none is installed"},
+		"a new key":             {0, "private.pem", "is for another key"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s, aged := newSite(t), ca
+			aged.Age = row.age
+			s.enroll(aged)
+			if row.missing != "" {
+				s.must(os.Remove(s.path("etc/ssl/" + row.missing)))
+			}
+			s.answers(minimal(""))
+			for _, o := range []*model.Result{s.walkWith(engine.Preview, s.manifest(withPKI), true), s.apply(withPKI)} {
+				s.wantOnly(o.Notes, row.wantAlert)
+				s.wantOnly(o.Alerts, row.wantAlert)
+				s.wantOnly(o.Warnings, "")
 			}
 		})
 	}

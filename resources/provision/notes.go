@@ -19,7 +19,7 @@ const noteWithoutShutdown = "the helper has asked for a shutdown, but nothing st
 
 // noteReply returns the notes about a reply that is applied, and about its changes. --quiet prints those in alerts too.
 func (s *server) noteReply(a *answer, changes []change) (notes, alerts []string) {
-	alerts = slices.Concat(s.noteForeignPolicies(changes), s.noteDistrusted(changes))
+	alerts = slices.Concat(s.noteForeignPolicies(changes), s.noteDistrusted(changes), s.noteMissingCertificate(a))
 	notes = slices.Concat(a.notes, s.noteOmittedPolicies(a.reply), alerts)
 	hasPolicies := len(a.reply.ActionPolicies)+len(a.reply.OPAPolicies) > 0
 	if read := filepath.Join(filepath.Dir(s.config), "policies"); hasPolicies && !isSameDirectory(read, s.actionPolicies()) {

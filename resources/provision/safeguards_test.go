@@ -106,6 +106,7 @@ func TestSignerThatTheIssuerRefuses(t *testing.T) {
 	s.answers(fmt.Sprintf(`{"configuration": {"plugin.security.issuer.names": "choria", "plugin.security.issuer.choria.public": %q}}`, newIssuer(s).public))
 	s.writeSigner(400 * day)
 	s.wantNote(s.apply(unchained), "a broker will refuse", true)
+	s.wantNote(s.apply(unchained), "or correct that public key in the helper", true)
 	for _, right := range []string{ed25519, chained} {
 		s.wantNote(s.apply(right), "a broker will refuse", false)
 		valid := s.read("etc/server.jwt")

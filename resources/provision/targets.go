@@ -197,8 +197,7 @@ func isAcceptable(have, want, ca string, now time.Time) bool {
 		}
 	}
 	old, fresh := olds[0], news[0]
-	left, whole := old.NotAfter.Sub(now), old.NotAfter.Sub(old.NotBefore)
-	return left >= whole/3 && contract.EqualKeys(old.PublicKey, fresh.PublicKey) &&
+	return !isDue(old, now) && contract.EqualKeys(old.PublicKey, fresh.PublicKey) &&
 		slices.Equal(old.RawSubject, fresh.RawSubject) && slices.Equal(old.RawIssuer, fresh.RawIssuer) &&
 		slices.Equal(old.AuthorityKeyId, fresh.AuthorityKeyId) && slices.Equal(names(old), names(fresh)) &&
 		slices.Equal(listUsages(old), listUsages(fresh)) && isSigned(olds, ca)

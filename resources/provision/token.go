@@ -41,11 +41,12 @@ func (s *server) chooseToken(a *answer, installed string) error {
 	}
 	if config := a.reply.Configuration; config[issuerNames] != "" && !isAccepted(token, config) {
 		refusal := fmt.Sprintf("the reply's plugin.security.issuer.%s.public does not accept a token from this signer; "+
-			"set jwt_signing_key to that issuer's seed, or jwt_signing_token to the signer's token from that issuer", want.Org)
+			"set jwt_signing_key to that issuer's seed, or jwt_signing_token to the signer's token from that issuer, "+
+			"or correct that public key in the helper", want.Org)
 		if isAccepted(installed, config) {
 			return errors.New("refusing to replace a valid server.jwt: " + refusal)
 		}
-		a.notes = append(a.notes, "a broker will refuse server.jwt: "+refusal)
+		a.notes = append(a.notes, "a broker will refuse server.jwt, or the server will refuse all requests: "+refusal)
 	}
 	a.token = token
 	return nil

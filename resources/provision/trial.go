@@ -28,6 +28,8 @@ func Prepare(ctx context.Context, spec model.Spec) ([]byte, error) {
 type Trial struct {
 	contract.Verdict
 	Files []File // for Apply
+
+	LacksCertificate bool // for Apply: the input has a csr, but the reply has no certificate
 }
 
 // File is one that a reply asks for.
@@ -63,7 +65,7 @@ func Try(in *contract.Input, reply []byte, upgrades bool, now time.Time) (*Trial
 	}
 	t := &Trial{Verdict: contract.Judge(r, situation)}
 	if t.Action == contract.Apply {
-		t.Files = s.trialFiles(r)
+		t.Files, t.LacksCertificate = s.trialFiles(r), s.features.PKI && r.Certificate == ""
 	}
 	return t, nil
 }

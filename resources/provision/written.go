@@ -63,7 +63,7 @@ func listWritten(targets []target, changes []change) (digests []string) {
 func (s *server) prepareChanges(a *answer, changes []change) error {
 	for i := range changes {
 		c := &changes[i]
-		needsBackup := c.isDistrusted || c.gone && c.isForeign
+		needsBackup := c.distrust != noDistrust || c.gone && c.isForeign
 		if needsBackup && s.w.BackupDir != "" {
 			if err := s.w.Disk.Backup(c.path, s.w.BackupDir); err != nil {
 				return err

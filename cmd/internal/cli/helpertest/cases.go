@@ -95,7 +95,7 @@ func (h *Helper) Test(ctx context.Context, cases []Case, r *model.Report) {
 			Status:      model.Stable, Command: h.command,
 			RefreshedBy: []string{}, Guards: []model.GuardResult{}, Warnings: []model.Problem{},
 		}
-		said, err := h.run(ctx, &t)
+		said, err := h.run(ctx, &t, &o)
 		if o.Reason = said; err != nil {
 			o.Status, o.Reason = model.Failed, err.Error()
 		}
@@ -109,8 +109,8 @@ func (h *Helper) Test(ctx context.Context, cases []Case, r *model.Report) {
 	r.Summary = model.Summarize(false, r.Resources, 0)
 }
 
-// run asks for one case. It returns a description of the answer, or the mistake in it.
-func (h *Helper) run(ctx context.Context, t *Case) (string, error) {
+// run asks for one case. It returns a description of the answer, or the mistake in it. It adds notes to o.
+func (h *Helper) run(ctx context.Context, t *Case, o *model.ResourceReport) (string, error) {
 	in, err := contract.ParseInput(t.input)
 	if err != nil {
 		in = &contract.Input{}
@@ -125,6 +125,9 @@ func (h *Helper) run(ctx context.Context, t *Case) (string, error) {
 		return "", fmt.Errorf("answers %s to broken input; answer defer, or exit with a code other than 0", try.Action)
 	case try.Err() != nil:
 		return "", try.Err()
+	}
+	if try.LacksCertificate {
+		o.Warnings = append(o.Warnings, model.Problem{ID: o.ID, Advice: lacksCertificate, Note: true, IsAlert: true})
 	}
 	if t.expect != nil {
 		answer, err := decodeJSON(reply)
@@ -174,7 +177,23 @@ func findDifference(path string, want, got any) string {
 	return ""
 }
 
-// Table returns the results of Test as a table.
+// Notes returns a line for each different note in the results of Test, with the names of its cases.
+func Notes(r *model.Report) []byte {
+	names := map[string][]string{}
+	for i := range r.Resources {
+		for _, w := range r.Resources[i].Warnings {
+			text := w.Message + " (" + w.Suggestion + ")"
+			names[text] = append(names[text], escape.Text(r.Resources[i].Name))
+		}
+	}
+	var b bytes.Buffer
+	for _, text := range slices.Sorted(maps.Keys(names)) {
+		fmt.Fprintf(&b, "note: %s: %s\n", strings.Join(names[text], ", "), text)
+	}
+	return b.Bytes()
+}
+
+// Table returns the results of Test as a table, followed by the notes and the totals.
 func Table(r *model.Report) []byte {
 	var b bytes.Buffer
 	w := tabwriter.NewWriter(&b, 0, 0, 3, ' ', 0)
@@ -187,6 +206,7 @@ func Table(r *model.Report) []byte {
 		_, _ = fmt.Fprintf(w, "%s\t%s\t%s\n", verdict, escape.Text(o.Name), escape.Text(o.Reason)) // a bytes.Buffer takes every write
 	}
 	_ = w.Flush() // as above
+	b.Write(Notes(r))
 	fmt.Fprintf(&b, "%d passed, %d failed\n", r.Summary.Count[model.Stable], r.Summary.Count[model.Failed])
 	return b.Bytes()
 }

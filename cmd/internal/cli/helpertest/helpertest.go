@@ -19,6 +19,12 @@ import (
 	"github.com/settle-cm/settle/resources/provision/contract"
 )
 
+// lacksCertificate is the note for provision.Trial.LacksCertificate.
+var lacksCertificate = model.Advice{
+	Message:    "the helper returns no certificate for a csr, so a new server with the feature pki cannot start",
+	Suggestion: "return certificate and ca, or defer",
+}
+
 // Helper is a helper on trial.
 type Helper struct {
 	command  string
@@ -83,6 +89,9 @@ func Text(t *provision.Trial) []byte {
 	}
 	for _, f := range t.Warnings {
 		say("warning", f.String())
+	}
+	if t.LacksCertificate {
+		say("note", lacksCertificate.Message+" ("+lacksCertificate.Suggestion+")")
 	}
 	for _, f := range t.Files {
 		say("file", fmt.Sprintf("would write %s %04o", f.Path, f.Mode))
