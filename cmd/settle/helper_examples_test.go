@@ -4,9 +4,12 @@ package main
 
 import (
 	"bytes"
+	"crypto/tls"
+	"crypto/x509"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -29,13 +32,6 @@ func TestExampleHelpers(t *testing.T) {
 			if err := os.CopyFS(dir, os.DirFS(filepath.Join(top, "manifests", "examples", "provision"))); err != nil {
 				t.Fatal(err)
 			}
-			if err := os.Mkdir(filepath.Join(dir, "work"), 0o755); err != nil {
-				t.Fatal(err)
-			}
-			var out, log bytes.Buffer
-			if code := runProgram([]string{"helper", "test", "--helper", filepath.Join(dir, name), "--timeout", "1m"}, nil, &out, &log); code != 0 {
-				t.Errorf("settle helper test exits %d\n%s%s", code, &out, &log)
-			}
 			text, err := os.ReadFile(filepath.Join(dir, "settle.yaml"))
 			if err != nil {
 				t.Fatal(err)
@@ -49,7 +45,7 @@ func TestExampleHelpers(t *testing.T) {
 				}
 				return report(t, "apply", "--state-dir", filepath.Join(dir, "state"), path)
 			}
-			for n, want := range []int{2, 0, 0} {
+			for n, want := range []int{3, 0, 0} {
 				if r := apply(example); r.ExitCode != 0 || r.Summary.Count[model.Changed] != want {
 					t.Fatalf("apply %d changed %d, want %d: %+v", n+1, r.Summary.Count[model.Changed], want, r.Resources)
 				}
@@ -58,13 +54,46 @@ func TestExampleHelpers(t *testing.T) {
 			if err != nil || !strings.Contains(string(conf), "\nidentity = node1.example.net\n") {
 				t.Errorf("the configuration is\n%s%v", conf, err)
 			}
-			if r := apply(strings.ReplaceAll(example, "node1.example.net", "old7.example.net")); r.ExitCode != 0 || r.Resources[0].Status != model.Shutdown {
-				t.Errorf("one that is gone: exit %d, %s: %s", r.ExitCode, r.Resources[0].Status, r.Resources[0].Reason)
+			checkCredentials(t, string(conf))
+			t.Chdir(dir) // the helpers read the CA from there
+			var out, log bytes.Buffer
+			code := runProgram([]string{"helper", "test", "--helper", "./" + name, "--timeout", "1m"}, nil, &out, &log)
+			if code != 0 || strings.Contains(out.String(), "note") || !regexp.MustCompile(`pki +apply\n`).Match(out.Bytes()) {
+				t.Errorf("settle helper test exits %d\n%s%s", code, &out, &log)
 			}
-			if r := apply(strings.ReplaceAll(example, "node1.example.net", "node1.example.com")); r.ExitCode != exit.Later || r.Resources[0].Status != model.Deferred {
-				t.Errorf("one of another domain: exit %d, %s: %s", r.ExitCode, r.Resources[0].Status, r.Resources[0].Reason)
+			if r := apply(strings.Replace(example, "features: [pki]", "", 1)); r.Resources[1].Status != model.Deferred {
+				t.Errorf("without pki: %s: %s", r.Resources[1].Status, r.Resources[1].Reason)
+			}
+			if r := apply(strings.ReplaceAll(example, "node1.example.net", "old7.example.net")); r.ExitCode != 0 || r.Resources[1].Status != model.Shutdown {
+				t.Errorf("one that is gone: exit %d, %s: %s", r.ExitCode, r.Resources[1].Status, r.Resources[1].Reason)
+			}
+			if r := apply(strings.ReplaceAll(example, "node1.example.net", "node1.example.com")); r.ExitCode != exit.Later || r.Resources[1].Status != model.Deferred {
+				t.Errorf("one of another domain: exit %d, %s: %s", r.ExitCode, r.Resources[1].Status, r.Resources[1].Reason)
 			}
 		})
+	}
+}
+
+// checkCredentials checks what Choria needs to start: a configuration that names a key, its certificate and their CA.
+func checkCredentials(t *testing.T, conf string) {
+	t.Helper()
+	settings := map[string]string{}
+	for line := range strings.Lines(conf) {
+		key, value, _ := strings.Cut(strings.TrimSpace(line), " = ")
+		settings[strings.TrimPrefix(key, "plugin.security.")] = value
+	}
+	pair, err := tls.LoadX509KeyPair(settings["file.certificate"], settings["file.key"])
+	if err != nil || settings["provider"] != "file" {
+		t.Fatalf("%v, with the configuration\n%s", err, conf)
+	}
+	ca, err := os.ReadFile(settings["file.ca"])
+	if err != nil {
+		t.Fatal(err)
+	}
+	roots := x509.NewCertPool()
+	roots.AppendCertsFromPEM(ca)
+	if _, err := pair.Leaf.Verify(x509.VerifyOptions{Roots: roots, DNSName: settings["identity"]}); err != nil {
+		t.Error(err)
 	}
 }
 

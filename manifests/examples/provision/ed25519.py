@@ -1,6 +1,6 @@
 # Save this file as trusted/ed25519.py, beside issuer.public and outside the project.
 # Replace broker.example.net. See "settle help server-provision".
-"""Configures a server whose token settle signs."""
+"""Serves only the feature ed25519: it configures a server whose token settle signs."""
 import json
 import sys
 from pathlib import Path

@@ -1,7 +1,19 @@
 #!/bin/sh
-# A helper without any library: it takes the identity out of the input and knows
-# which machines there are. What it cannot tell it leaves for later.
+# A helper in sh. It serves the feature pki: it signs the server's request with work/ca.key, which settle.yaml makes.
+# It defers a server without that feature, because Choria does not start without credentials.
 input=$(cat)
+
+# field prints a string of the input. This is no JSON parser: the string must not contain a quote.
+field() { printf '%s' "$input" | sed -n "s/.*\"$1\":\"\([^\"]*\)\".*/\1/p"; }
+
+# join_lines writes the lines of PEM as the content of a JSON string.
+join_lines() { awk '{ printf "%s\\n", $0 }'; }
+
+defer() {
+	printf '{"defer": true, "msg": "%s"}\n' "$1"
+	exit
+}
+
 identity=
 case $input in
 '{"identity":"'*'}') # whole
@@ -10,25 +22,36 @@ case $input in
 esac
 
 case $identity in
-'')
-	echo '{"defer": true, "msg": "the input cannot be read"}'
-	;;
+'') defer "the input cannot be read" ;;
 old*.example.net)
 	printf '{"shutdown": true, "msg": "%s was decommissioned"}\n' "$identity"
+	exit
 	;;
-*.example.net)
-	cat <<END
+*.example.net) ;;
+*) defer "$identity has an unknown domain" ;;
+esac
+
+csr=$(field csr)
+ssldir=$(field ssldir)
+[ -n "$csr" ] || defer "this helper needs the feature pki"
+certificate=$(printf '%b' "$csr" | openssl req -in /dev/stdin -config /dev/null -copy_extensions none -days 90 \
+	-CA work/ca.pem -CAkey work/ca.key -addext "subjectAltName=DNS:$identity") || defer "openssl cannot sign with work/ca.key"
+
+cat <<END
 {
+  "certificate": "$(printf '%s\n' "$certificate" | join_lines)",
+  "ca": "$(join_lines <work/ca.pem)",
+  "ssldir": "$ssldir",
   "configuration": {
     "identity": "$identity",
     "loglevel": "warn",
     "plugin.choria.middleware_hosts": "nats://broker.example.net:4222",
-    "plugin.choria.server.provision": "false"
-  }
+    "plugin.choria.server.provision": "false",
+    "plugin.security.provider": "file",
+    "plugin.security.file.ca": "$ssldir/ca.pem",
+    "plugin.security.file.certificate": "$ssldir/certificate.pem",
+    "plugin.security.file.key": "$ssldir/private.pem"
+  },
+  "action_policies": {"rpcutil.policy": "policy default deny\nallow\t*\tping\t*\t*\n"}
 }
 END
-	;;
-*)
-	printf '{"defer": true, "msg": "%s has an unknown domain"}\n' "$identity"
-	;;
-esac
