@@ -5,16 +5,19 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/settle-cm/settle/testdata/tier"
 )
 
 // slowCleanup has a command whose cleanup lasts until the duplicate of a signal has arrived.
 const slowCleanup = `
 - deploy: {command: exec sh deploy}`
 
-const deployScript = `trap 'trap "" INT; sleep 0.7; echo yes >cleaned; exit 1' INT; echo working; while :; do sleep 0.02; done`
+const deployScript = `trap 'trap "" INT; sleep 0.3; echo yes >>cleaned; exit 1' INT; echo working; while :; do sleep 0.02; done`
 
 // These parents forward the INT that settle has already got from the terminal. dash would not exec settle for npm.
 func TestOneCtrlCUnderAParentLeavesTheGracePeriod(t *testing.T) {
+	tier.RequireLong(t, "it starts npm several times")
 	for program, parent := range map[string]string{
 		"npm":     "npm run --cache cache --no-update-notifier --script-shell=bash deploy",
 		"timeout": "timeout --foreground 5m settle task deploy",
@@ -24,17 +27,17 @@ func TestOneCtrlCUnderAParentLeavesTheGracePeriod(t *testing.T) {
 				t.Skip("needs " + program)
 			}
 			d := startDesk(t, slowCleanup, "deploy", deployScript, "package.json", `{"scripts": {"deploy": "settle task deploy"}}`)
-			const tries = 3 // on a busy machine, the parent may need more than half a second
+			// The kernel often merges the two signals. On a busy machine, the parent may once need more than half a second.
+			const tries = 8
 			for range tries {
 				d.runs(parent)
 				d.sees("\nworking")
 				d.presses("C-c")
 				d.sees("exit=130")
-				if d.read("cleaned") != "" {
-					return
-				}
 			}
-			t.Errorf("the command was killed:\n%s", d.text())
+			if killed := tries - strings.Count(d.read("cleaned"), "yes"); killed > 1 {
+				t.Errorf("the command was killed in %d of %d runs", killed, tries)
+			}
 		})
 	}
 }
