@@ -72,11 +72,6 @@ func isListed(o *model.ResourceReport, opts Options) bool {
 	return opts.Verbose || !fold.IsInSync(o)
 }
 
-// isPlainSuccess reports whether a resource has succeeded or was up to date, and no guard holds back its refresh.
-func isPlainSuccess(o *model.ResourceReport) bool {
-	return o.Status == model.Changed || o.Status == model.Stable && !(o.Has(model.CauseOwed) && o.Has(model.CauseGuard))
-}
-
 // foldKey returns the key that rows share which may be folded: their status and
 // root cause, or reason. It is "" for a row that is never folded.
 func foldKey(o *model.ResourceReport) string {

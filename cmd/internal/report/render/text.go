@@ -97,19 +97,6 @@ func (t *textReport) results(r *model.Report) {
 	t.line("%s", t.paint(bold+outcomeColor(r), wrapCounts(summary, t.Columns)))
 }
 
-// omitsSummary reports whether the summary of a task would say nothing that the reader lacks.
-func (t *textReport) omitsSummary(r *model.Report) bool {
-	switch {
-	case !r.IsTask || owedText(r)+checkCounts(r) != "":
-		return false
-	case r.Summary.Total == 0: // its only command starts after the lock
-		return true
-	case !t.OmitsSuccess || r.ExitCode != 0 || r.Undo != nil:
-		return false
-	}
-	return r.Summary.Count[model.Changed]+r.Summary.Count[model.Stable] == r.Summary.Total
-}
-
 // maxBlocks is how many failures are shown with their details without -v. Further ones get
 // one line each, so that the first ones stay on the screen.
 const maxBlocks = 10
