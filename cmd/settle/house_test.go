@@ -179,7 +179,7 @@ var unreached = map[string][]string{
 	"cmd/internal/report/publish": {"cmd/internal/health/timer"},
 
 	// The parts of a run import their scope, and not the other way round.
-	"cmd/internal/run/scope": {"cmd/internal/run", "cmd/internal/run/supervisor", "cmd/internal/run/lockout/", "cmd/internal/run/verdict", "cmd/internal/run/walk"},
+	"cmd/internal/run/scope": {"cmd/internal/run", "cmd/internal/run/supervisor", "cmd/internal/run/lockout/", "cmd/internal/run/task", "cmd/internal/run/verdict", "cmd/internal/run/walk"},
 }
 
 // listReached returns a package, and all of ours that it depends on.

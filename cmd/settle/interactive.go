@@ -74,7 +74,7 @@ func (l *lender) run(ctx context.Context, id string, cmd model.Command, returns 
 		defer finish()
 	}
 	exit, err := t.Run(ctx, cmd)
-	if task := l.request.Task; key != nil && task != nil && task.IsAfterLock {
+	if key != nil && l.request.IsAfterLock {
 		return exit, nil // it changes nothing, so its exit status decides
 	}
 	return exit, err

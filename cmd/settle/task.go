@@ -19,6 +19,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/report/terminal"
 	"github.com/settle-cm/settle/cmd/internal/run"
 	"github.com/settle-cm/settle/cmd/internal/run/scope"
+	"github.com/settle-cm/settle/cmd/internal/run/task"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/spelling"
 	"github.com/settle-cm/settle/providers/journal"
@@ -107,18 +108,18 @@ func (c *taskCommand) run(a *app) []exit.Ending {
 	options := j.LoadOptions(a.inputs(ctx, j.values, path))
 	options.DefersRequired = true
 	l := a.load(ctx, path, options)
-	j.Task, j.Keep = &run.Task{}, journal.KeepAsBefore
+	j.Task, j.Keep = &task.Call{}, journal.KeepAsBefore
 	if l.Refused == nil {
 		ids, refused := findTasks(l.Whole, c.Names, path)
 		if refused != nil {
 			return a.printRefusal(refused)
 		}
-		j.Selection.Only, j.Task = ids, run.NewTask(l.Whole, ids, c.Force)
+		j.Selection.Only, j.Task = ids, task.New(l.Whole, ids, c.Force)
 		j.Task.PassesStdin, j.Task.IsRaw = !terminal.IsTerminal(os.Stdin), c.Raw
 	}
 	all := []*scope.Project{l}
 	j.Prepare(ctx, all)
-	return a.startAfterLock(ctx, j.Task, l, a.runManifests(ctx, j, all))
+	return a.startAfterLock(ctx, &j.Request, l, a.runManifests(ctx, j, all))
 }
 
 // list prints the names and descriptions of the commands.

@@ -14,7 +14,7 @@ import (
 
 // startAfterLock starts the command that the run has left for after the lock, if the run has succeeded. It returns endings,
 // and one more if that command fails.
-func (a *app) startAfterLock(ctx context.Context, task *run.Task, l *scope.Project, endings []exit.Ending) []exit.Ending {
+func (a *app) startAfterLock(ctx context.Context, task *run.Request, l *scope.Project, endings []exit.Ending) []exit.Ending {
 	if task.AfterLock == nil || exit.Code(endings...) != exit.OK {
 		return endings
 	}

@@ -7,20 +7,20 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/report/joblog"
 	"github.com/settle-cm/settle/cmd/internal/report/publish"
-	"github.com/settle-cm/settle/cmd/internal/run"
 	"github.com/settle-cm/settle/cmd/internal/run/scope"
+	"github.com/settle-cm/settle/cmd/internal/run/task"
 	"github.com/settle-cm/settle/model"
 )
 
 // directTaskOutput reserves standard output for the named commands of settle task, and sends the report to standard error.
 // It leaves o as it is for other commands.
-func (a *app) directTaskOutput(o *publish.Options, task *run.Task) {
-	if task == nil {
+func (a *app) directTaskOutput(o *publish.Options, call *task.Call) {
+	if call == nil {
 		return
 	}
 	p := &joblog.Passthrough{
-		Console: a.err, Stdout: a.out, IsOneFile: isSameFile(os.Stdout, os.Stderr), IsNamed: task.IsNamed,
-		IsRaw: task.IsRaw, InCI: o.JobLog.InCI, Quiet: a.Quiet, StripColors: o.StripColors, Secrets: a.environSecrets,
+		Console: a.err, Stdout: a.out, IsOneFile: isSameFile(os.Stdout, os.Stderr), IsNamed: call.IsNamed,
+		IsRaw: call.IsRaw, InCI: o.JobLog.InCI, Quiet: a.Quiet, StripColors: o.StripColors, Secrets: a.environSecrets,
 	}
 	isData, isFile := false, false
 	if info, err := os.Stdout.Stat(); err == nil && !p.IsOneFile {
@@ -34,7 +34,7 @@ func (a *app) directTaskOutput(o *publish.Options, task *run.Task) {
 		p.Guard = &joblog.Guard{}
 	}
 	a.taskOutput, o.Task = p, p
-	task.HasDamagedOutput = func() bool { return p.Data.Err() != nil }
+	call.HasDamagedOutput = func() bool { return p.Data.Err() != nil }
 	o.Out, o.Color, o.Columns = a.err.Stream, a.err.Color, a.err.Columns
 }
 

@@ -20,17 +20,17 @@ type AfterLock struct {
 
 // leaveLastForAfterLock wraps act so that it stores the last name in Task.AfterLock, if that command needs no lock.
 func (r *run) leaveLastForAfterLock(act engine.Act) engine.Act {
-	if r.Terminal == nil || !r.turn.isLast {
+	if r.Terminal == nil {
 		return act
 	}
 	return func(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {
 		o, rest := act(ctx, t)
-		if rest == nil || t.ID != r.turn.name || needsLock(r.l.Whole, &t) {
+		if rest == nil || !r.turns.IsLastName(t.ID) || needsLock(r.l.Whole, &t) {
 			return o, rest
 		}
 		// With a tag of its own, Ctrl-C does not end a server that a dependency has started.
 		stage := model.Stage{ProcessTag: r.l.Report.Run + "/last"}
-		r.Task.AfterLock = &AfterLock{ID: t.ID, Start: func(ctx context.Context) model.Result { return rest(ctx, stage) }}
+		r.AfterLock = &AfterLock{ID: t.ID, Start: func(ctx context.Context) model.Result { return rest(ctx, stage) }}
 		return model.Result{ID: t.ID, Status: model.Stable, Reason: "it starts after the run"}, nil
 	}
 }
@@ -49,9 +49,9 @@ func needsLock(m *model.Manifest, t *engine.Task) bool {
 // omitAfterLock removes Task.AfterLock from the report, because that command has no result yet. It keeps the row if the
 // command has run for an earlier name too.
 func (r *run) omitAfterLock() {
-	if r.Task == nil || r.Task.AfterLock == nil || r.turnResults[r.Task.AfterLock.ID].Acted {
+	if r.AfterLock == nil || r.turns.HasActed(r.AfterLock.ID) {
 		return
 	}
 	report := &r.l.Report
-	report.Resources = slices.DeleteFunc(report.Resources, func(row model.ResourceReport) bool { return row.ID == r.Task.AfterLock.ID })
+	report.Resources = slices.DeleteFunc(report.Resources, func(row model.ResourceReport) bool { return row.ID == r.AfterLock.ID })
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/redact"
 	"github.com/settle-cm/settle/cmd/internal/run/lockout"
 	"github.com/settle-cm/settle/cmd/internal/run/scope"
+	"github.com/settle-cm/settle/cmd/internal/run/task"
 	"github.com/settle-cm/settle/cmd/internal/runinfo"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/journal"
@@ -30,8 +31,8 @@ type Request struct {
 	Refresh   []string
 	Parallel  *int
 	Labels    map[string]string
-	Keep      int   // journal.KeepAsBefore for a command without --keep
-	Task      *Task // nil unless the command is settle task; Selection then has all its names
+	Keep      int        // journal.KeepAsBefore for a command without --keep
+	Task      *task.Call // nil unless the command is settle task; Selection then has all its names
 
 	StateDir, OnMissingState string
 	Grace, LockTimeout       time.Duration
@@ -77,6 +78,9 @@ type Request struct {
 	Gate func(context.Context) bool
 	// Admitted is called when an apply has passed the rules that refuse a run, before its first resource. It may be nil.
 	Admitted func()
+
+	AfterLock   *AfterLock // set by the run if the last name has to start after the lock is released
+	IsAfterLock bool       // set by the caller when it starts AfterLock
 
 	made     *model.SavedPlan // the plan that this request has made
 	loaded   []*scope.Project // all manifests of this command

@@ -8,6 +8,7 @@
 //	identity    whether the state, machine and git commit match earlier runs
 //	prune       which objects are no longer declared, and which of them are kept
 //	schedule    the order of resources and removals
+//	task        the turns of settle task
 //	walk        the steps for each resource and removal
 //	supervisor  whether to roll back, and what an undo hold skips; uses verdict, undo and lockout
 //
@@ -31,6 +32,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/run/schedule"
 	"github.com/settle-cm/settle/cmd/internal/run/scope"
 	"github.com/settle-cm/settle/cmd/internal/run/supervisor"
+	"github.com/settle-cm/settle/cmd/internal/run/task"
 	"github.com/settle-cm/settle/cmd/internal/run/walk"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/engine"
@@ -75,11 +77,9 @@ type run struct {
 	err        error          // the error that stopped the run
 
 	// These are for settle task.
-	turn        *turn                               // nil outside of a turn
-	turnResults map[string]model.Result             // of the finished turns, by resource id
-	usedFacts   map[string][]string                 // ids of the facts that a resource uses, by its id; see forgetFactsOf
-	ranWith     map[string]map[string]model.Reading // the facts at the last run of a resource, by its id
-	usedTags    int                                 // see engine.Options.TagOffset
+	turns    *task.Turns
+	isInTurn bool // false in the pass that collects the results of all turns
+	usedTags int  // see engine.Options.TagOffset
 
 	isSameProject bool      // see identity.Admission
 	otherName     string    // see identity.Admission
@@ -197,8 +197,8 @@ func (r *run) walkPasses(ctx context.Context) {
 		}
 		whole := r.l.Whole
 		r.readFacts(ctx, s.ListReadyFacts())
-		if t := r.turn; t != nil {
-			r.selectForTurn(r.l.Facts.Reselect(whole, t.manifest, r.l.Whole, model.Selection{Only: []string{t.name}}, nil))
+		if r.isInTurn {
+			r.turns.Reselect(whole)
 		}
 	}
 }
@@ -221,8 +221,8 @@ func (r *run) newEngineOptions(s *schedule.Schedule) engine.Options {
 	r.scope.MarkKnown(shown)
 	var watch engine.Watch
 	act, tagOffset := r.chooseAct(s), 0
-	if r.turn != nil {
-		watch, act, tagOffset = r.watchTurn(shown), r.leaveLastForAfterLock(r.passStdin(r.skipRepeats(act))), r.usedTags
+	if r.isInTurn {
+		watch, act, tagOffset = r.turns.Watch(shown, r.done, r.show.Watch), r.leaveLastForAfterLock(r.turns.Wrap(act)), r.usedTags
 	} else {
 		watch = r.show.Watch(shown, r.done)
 	}

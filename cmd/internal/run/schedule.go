@@ -41,8 +41,8 @@ func (r *run) newScheduleInput() schedule.Input {
 		opts.EvalSymlinks = func(path string) string { return guest.Settled(files.Real(path)) }
 	}
 	selected := l.Manifest
-	if r.turn != nil {
-		selected = r.turn.manifest
+	if r.isInTurn {
+		selected = r.turns.Manifest
 	}
 	return schedule.Input{
 		Review: opts, Selected: selected, Done: r.done,

@@ -1,4 +1,4 @@
-package run
+package task
 
 import (
 	"context"
@@ -9,13 +9,13 @@ import (
 
 // passStdin wraps act so that the named commands of settle task inherit settle's standard input. Dependencies and guards
 // do not inherit it, because they could consume the input before the named command starts.
-func (r *run) passStdin(act engine.Act) engine.Act {
-	if !r.Task.PassesStdin {
+func (s *Turns) passStdin(act engine.Act) engine.Act {
+	if !s.call.PassesStdin {
 		return act
 	}
 	return func(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {
 		o, rest := act(ctx, t)
-		if rest == nil || !r.Task.IsNamed(t.ID) {
+		if rest == nil || !s.call.IsNamed(t.ID) {
 			return o, rest
 		}
 		return o, func(ctx context.Context, stage model.Stage) model.Result {

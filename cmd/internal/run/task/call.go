@@ -1,0 +1,80 @@
+// Package task has the rules by which settle task differs from a run with --only. The rules for rollbacks and holds are in
+// task.go of the packages scope and supervisor. Package run calls this package; start reading at [Turns].
+//
+// settle task is one run with one turn for each name. A turn walks that name and its dependencies, as --only would, so a
+// resource may run in several turns: `test clean build` builds twice. The lock, the health checks, the holds and the undo
+// record belong to the whole run, whose selection is that of all names.
+package task
+
+import (
+	"slices"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// Call is the part of a run.Request that only settle task has.
+type Call struct {
+	Turns [][]string // the ids of the named commands of each turn
+	Force bool
+
+	PassesStdin bool // the named commands inherit settle's standard input
+	IsRaw       bool // --raw
+
+	// HasDamagedOutput reports whether settle has altered the binary output of a command. No further name runs then,
+	// because it might delete what the output was meant to save. It may be nil.
+	HasDamagedOutput func() bool
+
+	named map[string]bool // see IsNamed
+}
+
+// New returns the Call for the commands of m with these ids.
+func New(m *model.Manifest, ids []string, force bool) *Call {
+	c := &Call{Force: force, named: map[string]bool{}}
+	for _, id := range ids {
+		c.Turns = append(c.Turns, []string{id})
+	}
+	c.addNamed(listMembers(m, ids))
+	return c
+}
+
+// IsNamed reports whether a command is named, or a member of a named group. A fact under `for_each` can add members during
+// the run.
+func (c *Call) IsNamed(id string) bool { return c.named[id] }
+
+func (c *Call) addNamed(ids []string) {
+	for _, id := range ids {
+		c.named[id] = true
+	}
+}
+
+// MayGoOn reports whether the output so far allows further commands.
+func (c *Call) MayGoOn() bool { return c.HasDamagedOutput == nil || !c.HasDamagedOutput() }
+
+// listMembers returns names and, for each group, the ids of the resources that it requires, also through nested groups.
+func listMembers(m *model.Manifest, names []string) (ids []string) {
+	isMember := make([]bool, len(m.Resources))
+	for _, n := range slices.Backward(m.Order) {
+		r := &m.Resources[n]
+		if !isMember[n] && !slices.Contains(names, r.ID()) {
+			continue
+		}
+		ids = append(ids, r.ID())
+		for _, e := range r.Upstream {
+			if r.Footprint.IsGroup && e.By == model.ByRequire {
+				isMember[e.On] = true
+			}
+		}
+	}
+	return ids
+}
+
+// find returns the resource of m with this id, or nil.
+func find(m *model.Manifest, id string) *model.Resource {
+	ref, _ := model.ParseRef(id)
+	for n := range m.Resources {
+		if r := &m.Resources[n]; r.Ref == ref {
+			return r
+		}
+	}
+	return nil
+}

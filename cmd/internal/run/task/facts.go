@@ -1,0 +1,33 @@
+package task
+
+import (
+	"context"
+	"slices"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// forgetFactsOf discards the values of the facts that a name and its dependencies use, so that its turn reads them again.
+// An earlier name may have changed them, as in `bump publish`. Only a load without the values shows which facts these are.
+func (s *Turns) forgetFactsOf(ctx context.Context, names []string) {
+	if !s.run.Project.Facts.HasRead() {
+		return
+	}
+	unread := s.run.Project.Loaded.Reload(ctx, s.run.Project.Facts.Without(func(string) bool { return true }))
+	if unread.Failure != nil {
+		return
+	}
+	var used []string
+	for _, resource := range (model.Selection{Only: names}).Select(unread.Whole).Resources {
+		if w, waits := resource.Spec.(*model.Waiting); waits {
+			used = append(used, w.Facts...)
+			s.usedFacts[resource.ID()] = w.Facts
+		}
+	}
+	s.run.Project.Facts = s.run.Project.Facts.Without(func(id string) bool { return slices.Contains(used, id) })
+}
+
+// usesChangedFact reports whether a resource uses a fact whose value has changed since the resource last ran.
+func (s *Turns) usesChangedFact(id string) bool {
+	return slices.ContainsFunc(s.usedFacts[id], func(fact string) bool { return s.ranWith[id][fact].Text != s.run.Project.Facts.Readings[fact].Text })
+}

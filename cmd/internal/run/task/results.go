@@ -1,0 +1,64 @@
+package task
+
+import (
+	"slices"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// mergeTurns returns the result of a resource for the report, given its results in the earlier turns and in the latest turn.
+func mergeTurns(earlier, latest model.Result) model.Result {
+	merged := latest
+	switch {
+	case earlier.Status == model.NotReached:
+		return latest
+	case earlier.Acted && !latest.Acted && latest.Status != model.Failed, latest.Status == model.NotReached:
+		merged = earlier
+	case earlier.Status == model.Changed && latest.Status == model.Stable:
+		merged.Status = model.Changed
+	}
+	if earlier.Acted && latest.Acted {
+		merged.Duration += earlier.Duration
+	}
+	merged.Warnings, merged.Notes = joinDistinct(earlier.Warnings, latest.Warnings), joinDistinct(earlier.Notes, latest.Notes)
+	return merged
+}
+
+func joinDistinct(a, b []string) []string {
+	return slices.Concat(a, slices.DeleteFunc(slices.Clone(b), func(text string) bool { return slices.Contains(a, text) }))
+}
+
+// ExplainIdle returns why no command of the finished turn's name has run, or "".
+func (s *Turns) ExplainIdle(results []model.Result) string {
+	var named *model.Resource
+	reason, mayForce := "", false
+	for n := range s.Manifest.Resources {
+		command, o := &s.Manifest.Resources[n], &results[n]
+		if command.ID() == s.names[0] {
+			named, reason = command, o.Reason
+		}
+		if !s.isMember(o.ID) || command.Footprint.IsGroup {
+			continue
+		}
+		if o.Acted {
+			return ""
+		}
+		mayForce = mayForce || !s.call.Force && isForceable(command, o)
+	}
+	if named == nil { // a fact has replaced it by several commands
+		return ""
+	}
+	if named.Footprint.IsGroup && named.Off == "" {
+		reason = "no command of the group is due"
+	}
+	if mayForce && named.Off == "" {
+		reason += "; --force runs it"
+	}
+	return named.Name + " did not run: " + reason
+}
+
+// isForceable reports whether only `inputs`, `creates` or `refreshonly` has kept a command from running.
+func isForceable(command *model.Resource, o *model.Result) bool {
+	isUnpairedExec := command.Type == "exec" && command.Pair == nil
+	return isUnpairedExec && !model.HasCause(o.Causes, model.CauseGuard) && !model.HasCause(o.Causes, model.CauseOff)
+}

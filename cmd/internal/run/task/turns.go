@@ -1,0 +1,140 @@
+package task
+
+import (
+	"context"
+	"maps"
+	"slices"
+
+	"github.com/settle-cm/settle/cmd/internal/run/scope"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/engine"
+)
+
+// Turns runs the turns of a Call. For each turn, package run calls Begin, walks Manifest through Wrap, and calls End.
+type Turns struct {
+	// These describe the current turn.
+	Manifest *model.Manifest // the named commands and their dependencies
+	names    []string        // the ids of the named commands
+	members  []string        // see listMembers
+	isLast   bool
+
+	call      *Call
+	run       *scope.Run
+	results   map[string]model.Result             // of the finished turns, by resource id
+	usedFacts map[string][]string                 // ids of the facts that a resource uses, by its id; see forgetFactsOf
+	ranWith   map[string]map[string]model.Reading // the facts at the last run of a resource, by its id
+}
+
+// NewTurns returns the Turns of a call.
+func NewTurns(call *Call, run *scope.Run) *Turns {
+	return &Turns{
+		call: call, run: run,
+		results: map[string]model.Result{}, usedFacts: map[string][]string{}, ranWith: map[string]map[string]model.Reading{},
+	}
+}
+
+// Begin starts turn i. It returns the results of the resources that the turn must not walk.
+func (s *Turns) Begin(ctx context.Context, i int) (done map[string]model.Result) {
+	s.names, s.isLast = s.call.Turns[i], i == len(s.call.Turns)-1
+	if i > 0 && needsReload(s.run.Project) {
+		s.forgetFactsOf(ctx, s.names)
+		_ = s.run.LoadAgain(ctx) // discards what types have cached; on error, the loaded manifest is kept
+	}
+	s.use(model.Selection{Only: s.names}.Select(s.run.Project.Whole))
+	return skipIfDisabled(s.Manifest, s.names[0])
+}
+
+// needsReload reports whether an earlier turn may have changed what a load finds: a fact, the matches of files(), or what a
+// type other than exec has cached.
+func needsReload(p *scope.Project) bool {
+	isOther := func(r model.Resource) bool { return r.Type != "exec" || len(r.Instances) > 0 }
+	return p.Facts.HasRead() || len(p.Files.Listed) > 0 || slices.ContainsFunc(p.Manifest.Resources, isOther)
+}
+
+// Reselect updates the turn after facts are read, which may add members to a group. previous is the whole manifest without
+// these facts.
+func (s *Turns) Reselect(previous *model.Manifest) {
+	p := s.run.Project
+	s.use(p.Facts.Reselect(previous, s.Manifest, p.Whole, model.Selection{Only: s.names}, nil))
+}
+
+// use makes m the resources of the turn.
+func (s *Turns) use(m *model.Manifest) {
+	s.Manifest, s.members = m, listMembers(m, s.names)
+	s.call.addNamed(s.members)
+	if s.call.Force {
+		s.run.Project.Forced = s.members
+	}
+}
+
+// isMember reports whether the turn names a resource, directly or through a group.
+func (s *Turns) isMember(id string) bool { return slices.Contains(s.members, id) }
+
+// IsLastName reports whether id is the only name of the last turn, and that turn has begun.
+func (s *Turns) IsLastName(id string) bool { return s.isLast && slices.Equal(s.names, []string{id}) }
+
+// HasActed reports whether a resource has acted in a finished turn.
+func (s *Turns) HasActed(id string) bool { return s.results[id].Acted }
+
+// Wrap returns act with the rules of a turn.
+func (s *Turns) Wrap(act engine.Act) engine.Act { return s.passStdin(s.skipRepeats(act)) }
+
+// End stores the results of the turn, and reports whether they allow the next turn.
+func (s *Turns) End(results []model.Result) bool {
+	readings := maps.Clone(s.run.Project.Facts.Readings)
+	for _, o := range results {
+		if o.Acted {
+			s.ranWith[o.ID] = readings
+		}
+		s.results[o.ID] = mergeTurns(s.results[o.ID], o)
+	}
+	return s.call.MayGoOn() && !slices.ContainsFunc(results, func(o model.Result) bool { return o.Blocks() })
+}
+
+// Finish returns one result for each selected resource, which describes all turns.
+func (s *Turns) Finish() map[string]model.Result {
+	s.run.Project.Forced = nil
+	done := map[string]model.Result{}
+	for id := range s.run.Project.Manifest.ListIDs() {
+		o := s.results[id] // model.NotReached if no turn had it
+		o.ID = id
+		done[id] = o
+	}
+	return done
+}
+
+// skipIfDisabled returns results for the dependencies of a named command whose condition is false, so that they do not run.
+// For any other command it returns nil.
+func skipIfDisabled(m *model.Manifest, name string) map[string]model.Result {
+	if !slices.ContainsFunc(m.Resources, func(r model.Resource) bool { return r.ID() == name && r.IsDisabled() }) {
+		return nil
+	}
+	done := map[string]model.Result{}
+	for id := range m.ListIDs() {
+		done[id] = model.Result{ID: id, Status: model.Stable, Reason: "the condition of " + name + " is false"}
+	}
+	delete(done, name)
+	return done
+}
+
+// skipRepeats wraps act so that a dependency without guards runs only in the first turn that needs it. Inside a pair it
+// runs in each turn, because the closer has run in between. It also runs again if it uses a fact that has changed.
+// The commands of a named group count as named.
+func (s *Turns) skipRepeats(act engine.Act) engine.Act {
+	isInPair := map[string]bool{}
+	for n := range s.Manifest.Resources {
+		if pair := s.Manifest.Resources[n].Pair; pair != nil {
+			for _, id := range slices.Concat([]string{pair.Opener, pair.Closer}, pair.Inside) {
+				isInPair[id] = true
+			}
+		}
+	}
+	return func(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {
+		isPlain := t.Resource.Spec.About().Unconditional && !isInPair[t.ID] && t.Ask.Refresh != model.Yes
+		hasRun := s.results[t.ID].Acted && !s.usesChangedFact(t.ID)
+		if isPlain && hasRun && !s.isMember(t.ID) {
+			return model.Result{ID: t.ID, Status: model.Stable, Reason: "it has run for an earlier name"}, nil
+		}
+		return act(ctx, t)
+	}
+}
