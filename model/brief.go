@@ -32,6 +32,9 @@ type Brief struct {
 	IsIdle  bool   `json:"idle,omitempty"`   // an opener has a row although it does not run, because the selection has none of its steps
 	Detail  string `json:"detail,omitempty"` // a note that only --verbose shows
 
+	// Position is the place of a planned resource in the order of an apply with one job, from 1. It is 0 in an apply.
+	Position int `json:"position,omitempty"`
+
 	// These replace the full reason if a plan cannot check the resource until earlier resources have run.
 	Reason string `json:"reason,omitempty"` // names only the first of those resources
 	Error  string `json:"error,omitempty"`  // the Check error; "" if it only lacks a program, or an object that they create

@@ -68,6 +68,7 @@ type run struct {
 	sources    model.PlannedFiles            // digests of the files that resources copy, for a saved plan
 	inputSums  map[string]checkout.InputSums // digests of the inputs of commands, for a saved plan
 	done       map[string]model.Result       // results of earlier passes, by resource id
+	positions  positions
 	supervisor *supervisor.Supervisor
 	access     tested.Memory
 	visit      identity.Visit
@@ -213,6 +214,9 @@ func (r *run) walk(ctx context.Context, s *schedule.Schedule) {
 	}
 	r.last = walk.New(r.scope, s, opts)
 	r.results, r.err = r.last.Run(ctx, r.err)
+	if r.Mode == mode.Plan {
+		r.positions.add(s, r.last.Decisions)
+	}
 	r.usedTags += 2 * len(s.Manifest.Resources) // a second try has a tag of its own
 }
 
@@ -277,6 +281,7 @@ func (r *run) collect(ctx context.Context) {
 	report := &r.l.Report
 	r.show.Inform(r.l.Manifest.PostMessage)
 	report.Resources, report.Times = r.show.ReportResources(r.results), r.show.Times()
+	r.positions.fill(r.last.Schedule, report.Resources)
 	var err error
 	report.LeftBehind, err = r.last.Finish(ctx, r.results)
 	r.warnOfOrphanedRefreshes()

@@ -126,7 +126,8 @@ func (t *hostsText) changes() {
 func (t *hostsText) listChanges(r *runinfo.HostRun) []row {
 	var rows []row
 	counted := findCounted(&r.Report, t.Options, nil)
-	for n, o := range r.Resources {
+	for _, n := range listInOrder(&r.Report) {
+		o := r.Resources[n]
 		rows = append(rows, counted.beginRow(n)...)
 		if counted.has(n) {
 			continue

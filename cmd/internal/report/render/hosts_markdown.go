@@ -124,7 +124,8 @@ func listFailureParts(r *runinfo.HostRun) (parts []markdownPart) {
 func listChangeParts(r *runinfo.HostRun) (parts []markdownPart) {
 	counted := findCounted(&r.Report, Options{}, nil)
 	var roles []markdownPart // added last, so that other diffs get space first
-	for n, o := range r.Resources {
+	for _, n := range listInOrder(&r.Report) {
+		o := r.Resources[n]
 		o.Attempts = 0
 		if role := counted.begin(n); role != nil {
 			parts = append(parts, markdownPart{row: markdownRow(roleRow(&r.Report, role))})

@@ -83,7 +83,7 @@ func (m *markdownReport) report(r *model.Report, isLast bool) {
 		m.block(failureDetailsBlock(r, o), min(half, needed))
 	}
 	listed := make([]bool, len(r.Resources)) // with their diffs, so that the table need not repeat them
-	for i := range r.Resources {
+	for _, i := range listInOrder(r) {
 		if o := &r.Resources[i]; o.Diff != "" && !isUnresolved(o) && !counted.has(i) {
 			row := len(markdownRow(resourceRow(r, o, Options{})))
 			if listed[i] = m.block(diffBlock(r, o), min(half, max(needed-row, 0))); listed[i] {

@@ -3,6 +3,7 @@ package render
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 
@@ -33,14 +34,14 @@ type row struct {
 // paintedLine is a line with the colour that it gets once it is wrapped.
 type paintedLine struct{ color, text string }
 
-// tableRows returns the rows that the options ask for, in the order of the manifest.
+// tableRows returns the rows that the options ask for, in the order of listInOrder.
 // It leaves out those that were listed before.
 func tableRows(r *model.Report, opts Options, before []bool) []row {
 	var rows []row
 	folded := countFolded(r, opts)
 	listed := map[string]int{}
 	counted := findCounted(r, opts, before)
-	for i := range r.Resources {
+	for _, i := range listInOrder(r) {
 		o := &r.Resources[i]
 		key := foldKey(o)
 		rows = append(rows, counted.beginRow(i)...)
@@ -58,6 +59,18 @@ func tableRows(r *model.Report, opts Options, before []bool) []row {
 		rows = append(rows, resourceRow(r, o, opts))
 	}
 	return append(rows, inSyncRows(r, opts)...)
+}
+
+// listInOrder returns the indexes of r.Resources: for a plan in the order of the apply, so that a reviewer can check that
+// order, and otherwise in the order of the manifest. Resources that an interrupted plan has not numbered come last.
+func listInOrder(r *model.Report) []int {
+	order := make([]int, len(r.Resources))
+	for i := range order {
+		order[i] = i
+	}
+	position := func(i int) int { return cmp.Or(r.Resources[i].Brief.Position, math.MaxInt) }
+	slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(position(a), position(b)) })
+	return order
 }
 
 func isListed(o *model.ResourceReport, opts Options) bool {
