@@ -82,6 +82,9 @@ func (r *run) readFacts(ctx context.Context, ready []string) {
 	} else if err := r.scope.LoadAgain(ctx); err != nil {
 		l.Facts.FailUnread(l.Whole, err)
 	}
+	if r.leavesState { // the commands that this checkout lacks are not renamed
+		return
+	}
 	unfollowed := r.state.Append(r.state.updateForNames(l, true), false)
 	unrecovered := r.state.recordRecovery(l)
 	unsaved := r.saveClaims()

@@ -39,6 +39,10 @@ func (r *run) admitIdentity(ctx context.Context) *exit.Refusal {
 	}
 	r.visit, r.isSameProject, r.otherName = admission.Visit, admission.IsSameProject, admission.OtherName
 	r.jobs = prune.Jobs{Dir: described.Job.Dir, Checkouts: admission.Pipeline.Checkouts, Origins: admission.Pipeline.Origins}
+	if r.leavesState = admission.LeavesState; r.leavesState {
+		r.state.nameRecords = nil // the commands that this checkout lacks are not renamed
+		return nil
+	}
 	if err := r.saveVisit(); err != nil {
 		return state.Refuse(err)
 	}
@@ -76,6 +80,9 @@ func (r *run) describeIdentity(ctx context.Context) *identity.Run {
 		Manifest: identity.Manifest{Name: m.Name, FormerName: m.FormerName, Path: r.l.AbsolutePath(), Edition: m.Edition},
 		State:    r.describeState(), Host: r.describeHost(), Visit: identity.DecodeVisit(r.l.Store.ReadVisit()),
 		Job: r.l.FindJob(), Exists: files.Exists,
+	}
+	if r.scope.IsTask {
+		described.Task = &identity.Task{FindConflict: r.findConflict}
 	}
 	described.Commit = r.describeCommit(ctx, described)
 	described.CountPruned = func() int { return r.countPrunedByAdopt(described.State.HasTwoStates) }
@@ -182,7 +189,7 @@ func (r *run) describeCommit(ctx context.Context, described *identity.Run) *iden
 }
 
 func (r *run) saveVisit() error {
-	if r.state.locked == nil {
+	if !r.ownsState() {
 		return nil
 	}
 	return r.state.locked.SaveVisit(r.visit.Encode())

@@ -10,7 +10,7 @@ import (
 // and marks the new ones in the report. The history cannot show which are new, because a run without changes stores no
 // report.
 func (r *run) saveKeptOrphans() error {
-	if r.state.locked == nil {
+	if !r.ownsState() {
 		return nil
 	}
 	known := r.l.Store.ReadKeptGates()

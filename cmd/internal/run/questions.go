@@ -8,7 +8,7 @@ import (
 
 // saveHealthChecks stores the health checks that settle check runs after this apply.
 func (r *run) saveHealthChecks() error {
-	if r.state.locked == nil {
+	if !r.ownsState() {
 		return nil
 	}
 	store := r.l.Store

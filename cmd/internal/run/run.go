@@ -83,6 +83,7 @@ type run struct {
 	usedTags int  // see engine.Options.TagOffset
 
 	isSameProject bool      // see identity.Admission
+	leavesState   bool      // see identity.Admission
 	otherName     string    // see identity.Admission
 	waitsSince    time.Time // see model.RefusedRun
 }

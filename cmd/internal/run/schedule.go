@@ -61,7 +61,7 @@ func (r *run) lazySum() model.KeyedSum {
 // saveClaims stores the list of objects that this manifest declares, so that other manifests on the machine do not prune
 // them.
 func (r *run) saveClaims() error {
-	if r.state.locked == nil {
+	if !r.ownsState() {
 		return nil
 	}
 	if prune.HasObjects(r.l.Whole) {
@@ -75,7 +75,7 @@ func (r *run) saveClaims() error {
 
 // saveHistory stores the results of this apply that the next run needs for pruning.
 func (r *run) saveHistory() error {
-	if r.state.locked == nil {
+	if !r.ownsState() {
 		return nil
 	}
 	if text := r.last.History(r.results); text != nil {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/shelltext"
 )
 
 // rules are evaluated in order. Each returns nil if it does not apply.
@@ -276,21 +277,53 @@ func (j *ruleInput) findOtherHostName() *Finding {
 		"correct the address, or give it its present name with apply --adopt")
 }
 
+// hasRival reports whether the state belongs to another manifest file, which this run does not take it over from.
+func (j *ruleInput) hasRival() bool {
+	if j.State.SameNameFile == "" || j.State.NewName != "" {
+		return false
+	}
+	return !j.Adopt && !j.isSameProject()
+}
+
+// separateCheckouts is the advice for two checkouts on a workstation. A host of an inventory needs its name.
+const separateCheckouts = "if they are checkouts of one project, remove the key name: each then has its own state"
+
 func (j *ruleInput) findSameName() *Finding {
-	if j.State.SameNameFile == "" || j.State.NewName != "" || j.Adopt || j.isSameProject() {
+	if !j.hasRival() {
 		return nil
 	}
-	f := NewSameName(j.Manifest.Name, j.State.SameNameFile, j.State.HasWork)
-	if f.IsRefusal() {
-		return j.countPruned(f)
+	if j.State.HasWork && j.Task == nil {
+		return j.countPruned(NewSameName(j.Manifest.Name, j.State.SameNameFile, true))
+	}
+	if j.State.HasWork {
+		if id, hasConflict := j.Task.FindConflict(); hasConflict {
+			return j.refuseTask(id)
+		}
+	}
+	f := NewSameName(j.Manifest.Name, j.State.SameNameFile, false)
+	if j.Host.Name == "" {
+		f.Suggestion = separateCheckouts
 	}
 	return f
+}
+
+// refuseTask returns the refusal of a task whose resource id could disturb the work of another checkout. It does not advise
+// --adopt, because settle task lacks that flag, and settle apply would run the whole manifest.
+func (j *ruleInput) refuseTask(id string) *Finding {
+	rival := j.State.SameNameFile
+	return newFinding(RefusesApply, exit.Unwritten,
+		describeRival(j.Manifest.Name, rival)+", and "+cmp.Or(id, "this task")+" could disturb the work that is left there",
+		"finish that work in its own directory first: settle owed "+shelltext.Quote(rival)+" lists it; or, "+separateCheckouts)
+}
+
+func describeRival(name, rival string) string {
+	return fmt.Sprintf("this state is that of %s, which has the same name %q", rival, name)
 }
 
 // NewSameName returns the finding for rival, another manifest file with the same name. If hasWork is set, the apply is
 // refused, because it would inherit the rival's pending refreshes and unfinished work.
 func NewSameName(name, rival string, hasWork bool) *Finding {
-	message := fmt.Sprintf("this state is that of %s, which has the same name %q", rival, name)
+	message := describeRival(name, rival)
 	if !hasWork {
 		return newFinding(Warns, exit.OK, message+": give one of them another name", "")
 	}

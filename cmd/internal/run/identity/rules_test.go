@@ -44,6 +44,10 @@ func knownTwin(isIdle bool) edit {
 	return func(r *Run) { r.Visit.Twin, r.State.IsIdle = "vm", func(string, time.Time) bool { return isIdle } }
 }
 
+func task(hasConflict bool) edit {
+	return func(r *Run) { r.Task = &Task{FindConflict: func() (string, bool) { return "", hasConflict }} }
+}
+
 // besideWeb1 reaches the machine as db1, while web1 leads to another machine that remembers some names.
 func besideWeb1(names ...string) edit {
 	return func(r *Run) {
@@ -129,6 +133,10 @@ var rows = []struct {
 	{"a file that a command has left in the checkout of a pull", []edit{onHost, follow, editedAfterPull(0, "log")}, ""},
 	{"another file with the name", []edit{rival}, "same name: warning"},
 	{"that has left work", []edit{rival, owing}, "same name: 73"},
+	{"a task beside that work", []edit{rival, owing, task(false)}, "same name: warning"},
+	{"a task that could disturb it", []edit{rival, owing, task(true)}, "same name: 73"},
+	{"the preview of that task", []edit{rival, owing, task(true), plan}, "same name: will refuse"},
+	{"that task if no work is left", []edit{rival, task(true)}, "same name: warning"},
 	{"the checkout of a timer", []edit{owing, func(r *Run) { r.State.SameNameFile = r.State.LastPath }}, ""},
 	{"the retry of a CI job at another path", []edit{nextJob, owing}, ""},
 	{"the first job that records its project", []edit{nextJob, owing, func(r *Run) { r.Visit = Visit{} }}, "same name: 73"},

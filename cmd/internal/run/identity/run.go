@@ -25,10 +25,19 @@ type Run struct {
 	Job      checkout.Job // zero outside CI; over ssh, the controller's job
 	Visit    Visit
 
+	Task *Task // nil unless the run is settle task
+
 	// Exists reports whether path exists on this machine.
 	Exists func(path string) bool
 	// CountPruned returns the maximum number of objects that an apply with --adopt would prune.
 	CountPruned func() int
+}
+
+// Task is the input that only settle task has.
+type Task struct {
+	// FindConflict returns the id of a selected resource that could disturb the work left in the state, or add to that work.
+	// For a conflict of the whole run it returns "". hasConflict is false if the task can run beside that work.
+	FindConflict func() (id string, hasConflict bool)
 }
 
 // Manifest identifies the manifest being run. FormerName is its `renamed_from`.
@@ -92,6 +101,10 @@ type Admission struct {
 	IsSameProject bool
 	OtherName     string   // another name that this host was applied under; if set, nothing is pruned
 	Pipeline      Pipeline // the checkouts of the run's CI project, including its own; empty outside CI
+
+	// LeavesState is set for a task that runs beside the unfinished work of another checkout. The state then remains that
+	// checkout's, so that this checkout's next apply is still refused.
+	LeavesState bool
 }
 
 // ruleInput is a Run plus values that are computed once for all rules.
@@ -117,6 +130,9 @@ func (r *Run) Admit() Admission {
 		if a.Findings = append(a.Findings, *f); f.IsRefusal() {
 			return a
 		}
+	}
+	if a.LeavesState = r.Task != nil && r.State.HasWork && j.hasRival(); a.LeavesState {
+		return a
 	}
 	a.rememberCommit(r)
 	a.rememberHost(r)
