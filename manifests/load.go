@@ -70,6 +70,12 @@ type Source struct {
 	// DefersRequired lists a required variable without a value in Result.MissingVariables, instead of refusing the manifest.
 	// The resources that use it get a model.Waiting. The caller must not prune, and must refuse a run that needs the variable.
 	DefersRequired bool
+	// DefersUnrequested does the same for a required variable or an unset environment variable that only commands with
+	// `on_request` use. The caller may prune, but must refuse a run that requests such a command. Together with
+	// DefersRequired, it defers every unset environment variable.
+	DefersUnrequested bool
+
+	defersAll bool // see loadWithoutValues
 
 	Folders Folders
 	Inputs
@@ -149,7 +155,8 @@ type Result struct {
 	// RequestedFacts are like Facts, but only a run that requests one of their users may read them. These users are the commands
 	// with `on_request` that use a fact which requires another such command.
 	RequestedFacts []model.Fact
-	// MissingVariables needs Source.DefersRequired. Each is also a failed fact in Facts, so that the load counts as incomplete.
+	// MissingVariables needs Source.DefersRequired or DefersUnrequested. With DefersRequired, each is also a failed fact in Facts,
+	// so that the load counts as incomplete. Otherwise that fact is in RequestedFacts.
 	MissingVariables []MissingVariable
 
 	Places []entry.Place // where its resources act, also those that are off; see Source.ListsPlaces
@@ -160,7 +167,7 @@ type Result struct {
 
 // Read reads a manifest of resources of the given types.
 func Read(src Source, types []model.Type) Result {
-	l := loadWithAssumptions(src, types)
+	l := loadWithoutValues(src, types)
 	r := Result{Name: cmp.Or(l.manifest.Name, l.sources.name), Incomplete: l.env != nil && l.env.IsLocked()}
 	if r.Types = slices.Concat(types, l.folders); l.env != nil {
 		r.SecretNames, r.Matched, r.Encrypted = l.env.SecretNames(), l.env.MatchedFiles(), l.env.ListEncrypted()
@@ -288,7 +295,8 @@ func newEnv(src Source, s sources, sink *entry.Sink) *eval.Env {
 		Environ: src.Environ, Vars: src.Vars, VarFiles: src.VarFiles,
 		Facts: src.Facts, FactFiles: src.FactFiles, Host: src.Host, Elsewhere: src.Elsewhere, ReadFile: src.readFile(), List: src.List, Peek: src.Peek,
 		Decrypt: src.Decrypt, MaySkip: src.MaySkip, Foreign: src.Foreign, AnsibleFact: src.AnsibleFact, Readings: src.Readings, Inventory: src.Inventory,
-		ListsEncrypted: src.ListsEncrypted, LacksValues: src.LacksValues, DefersRequired: src.DefersRequired,
+		ListsEncrypted: src.ListsEncrypted, LacksValues: src.LacksValues,
+		DefersRequired: src.DefersRequired || src.defersAll, DefersEnviron: src.defersAll,
 	}
 	if src.AnsibleManaged != nil {
 		in.Managed = sync.OnceValue(func() outside.Managed { return src.AnsibleManaged(src.Path) })

@@ -40,7 +40,7 @@ func (e *Env) compute(f Frame, n *yaml.Node, x *value.Expr, found *Found) (any, 
 		case !wrong.OfValues:
 			e.sink.Refuse(p)
 		case !e.locked:
-			found.Missing = append(found.Missing, p)
+			e.addMissing(found, p, x.Paths...)
 		}
 	}
 	return result, err == nil

@@ -43,7 +43,7 @@ func (e *Env) lookup(f Frame, n *yaml.Node, x *value.Expr, found *Found) (any, b
 	}
 	if v == nil {
 		message, suggestion := e.describeMissing(f, x)
-		found.Missing = append(found.Missing, f.Problem(f.File.Pos(n), message, suggestion))
+		e.addMissing(found, f.Problem(f.File.Pos(n), message, suggestion), x)
 		return nil, false
 	}
 	return v, true
@@ -69,7 +69,7 @@ func (e *Env) resolveKeys(f Frame, n *yaml.Node, x *value.Expr, found *Found) (*
 		v, ok := e.follow(f, n, key, found)
 		if ok && v == nil && !x.HasDefault {
 			message, suggestion := e.describeMissing(f, key)
-			found.Missing = append(found.Missing, f.Problem(f.File.Pos(n), message, suggestion))
+			e.addMissing(found, f.Problem(f.File.Pos(n), message, suggestion), key)
 			ok = false
 		}
 		if !ok {

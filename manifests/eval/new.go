@@ -22,7 +22,7 @@ func New(in outside.Inputs, files []Source, partial bool, sink *entry.Sink) *Env
 	e.files = project.Files{Read: in.ReadFile, List: in.List, Peek: in.Peek, Decrypt: in.Decrypt, MaySkip: in.MaySkip, Sink: sink}
 	e.foreign, e.isOfRole, e.listOfRole, e.edition = in.Foreign, in.IsOfRole, in.ListOfRoles, in.Edition
 	e.reads.isOn, e.lacksUndeclared, e.jinja.LacksValues = in.ListsEncrypted, in.LacksValues, in.LacksValues
-	e.missing.IsOn = in.DefersRequired
+	e.missing.IsOn, e.missing.DefersEnviron = in.DefersRequired, in.DefersEnviron
 	e.mergesMaps = slices.ContainsFunc(in.VarFiles, func(f outside.File) bool { return f.MergesMaps })
 	e.jinja.Machine.Ask, e.hosts.given = in.AnsibleFact, in.Inventory
 	e.jinja.Rules, e.jinja.Managed = inventory.NewRules(outside.Ansible214), in.Managed

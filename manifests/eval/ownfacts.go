@@ -46,7 +46,8 @@ func (f *Found) ListUnreadFacts() (ids []string) { return ownfacts.ListUnread(f.
 // HasOwnFacts reports whether the manifest or one of its types declares a fact. Instance outputs, missing facts of other
 // hosts and deferred required variables count too, because they delay a value in the same way.
 func (e *Env) HasOwnFacts() bool {
-	return len(e.own.byName) > 0 || e.own.inTypes || e.Peers().HasMissing || len(e.missing.Variables) > 0
+	mayLackValues := len(e.missing.Variables) > 0 || e.missing.DefersEnviron
+	return len(e.own.byName) > 0 || e.own.inTypes || e.Peers().HasMissing || mayLackValues
 }
 
 // WantFacts records unread facts that are needed outside of resources.

@@ -32,6 +32,7 @@ func (e *Env) MissingVariables() *missingvars.Set { return &e.missing }
 // unread fact instead.
 func (e *Env) refuseOrDefer(v *variable, problem model.Problem) {
 	if !e.missing.IsOn {
+		e.missing.HasRefused = true
 		e.sink.Refuse(problem)
 		return
 	}
@@ -39,6 +40,22 @@ func (e *Env) refuseOrDefer(v *variable, problem model.Problem) {
 	if v.known { // the hierarchy has evaluated it, so the values of other variables may be wrong
 		e.missing.NeedAlways(ownfacts.VariableID(v.name))
 	}
+}
+
+// addMissing adds the problem of an expression without a value to found. If one of the expression's paths is an unset
+// environment variable, the load may defer that problem.
+func (e *Env) addMissing(found *Found, problem model.Problem, paths ...*value.Expr) {
+	for _, x := range paths {
+		if x.Root != "env" {
+			continue
+		}
+		name := strings.Join(x.Path, ".")
+		if _, isSet := e.environ.Get(name); !isSet {
+			found.Missing = append(found.Missing, e.missing.AddEnviron(name, problem)...)
+			return
+		}
+	}
+	found.Missing = append(found.Missing, problem)
 }
 
 // isEmpty reports whether a value is an empty string, list or map.

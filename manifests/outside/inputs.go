@@ -25,6 +25,7 @@ type Inputs struct {
 
 	LacksValues    bool // see manifests.Inputs
 	DefersRequired bool // see manifests.Source
+	DefersEnviron  bool // like DefersRequired, which it needs, for an unset environment variable
 	ListsEncrypted bool // follow the uses of encrypted values
 
 	IsOfRole    func(variable string) bool // reports that a type of the project has a name among a role's defaults; may be nil

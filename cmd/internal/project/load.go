@@ -44,7 +44,7 @@ type Loaded struct {
 
 	IsIncomplete bool // it lacks the resources that depend on an encrypted file or on a fact
 
-	MissingVariables []manifests.MissingVariable // see LoadOptions.DefersRequired
+	MissingVariables []manifests.MissingVariable // see manifests.Source.DefersRequired and DefersUnrequested
 
 	Places []entry.Place // where the resources of the first load act; only for a Guest
 
@@ -142,6 +142,7 @@ func load(ctx context.Context, path string, o LoadOptions) *Loaded {
 	}
 	src.Inputs, src.RefusesDecisions = o.Inputs, o.Mode == mode.Validate
 	src.ListsPlaces, src.DefersRequired = o.Guest != nil, o.DefersRequired
+	src.DefersUnrequested = o.Mode != mode.Validate && o.Mode != mode.Render // these two evaluate every command
 	if o.AssumesFacts {
 		src.AssumedFacts = map[string]string{}
 	}

@@ -11,8 +11,9 @@ import (
 
 // settle task loads a manifest although required variables have no value; see project.LoadOptions.DefersRequired. Each such
 // variable stays in Facts.Unread, so the run keeps the claims, holds and refreshes of the resources that it cannot evaluate.
+// A plan or an apply lacks only values of commands with `on_request`. Those stay out of Facts.Unread, so the run is complete.
 
-// checkVariables refuses a run that needs a required variable without a value, with the errors that the loader has deferred.
+// checkVariables refuses a run that needs a variable without a value, with the errors that the loader has deferred.
 func checkVariables(l *scope.Project, selection model.Selection) {
 	if len(l.MissingVariables) == 0 {
 		return

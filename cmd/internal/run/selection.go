@@ -6,6 +6,7 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/project"
+	"github.com/settle-cm/settle/cmd/internal/project/declaredfacts"
 	"github.com/settle-cm/settle/cmd/internal/run/scope"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/spelling"
@@ -47,6 +48,11 @@ func refuseRefs(flag string, ambiguous, unknown []string, manifests []*model.Man
 	case len(ambiguous) > 0:
 		return exit.Refuse(exit.Usage, "%s: several resources have this name: %s: name one with its type", flag, strings.Join(ambiguous, ", "))
 	case len(unknown) > 0:
+		for _, m := range manifests {
+			if id := declaredfacts.FindUnnamed(m, "exec#"+strings.TrimPrefix(unknown[0], "exec#")); id != "" {
+				return exit.Refuse(exit.Usage, "%s: no resource %s in %s: a value in the name of %s is missing", flag, unknown[0], m.Path, id)
+			}
+		}
 		ids, _ := listNames(manifests)
 		return exit.Refuse(exit.Usage, "%s: no resource %s in %s%s", flag, unknown[0], strings.Join(paths, ", "), suggestName(unknown[0], inFormOf(unknown[0], ids), "settle list names them"))
 	}

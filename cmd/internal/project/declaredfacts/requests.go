@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/value"
 )
 
 // SetUnrequested stores manifests.Result.RequestedFacts. They stay out of Unread until Request adds them, so a run without their
@@ -27,4 +28,16 @@ func (f *Facts) Request(selected *model.Manifest) {
 	}
 	f.unrequested = rest
 	f.SetUnread(selected, unread) // each added fact has a user, which reports its error
+}
+
+// FindUnnamed returns the id of a command with `on_request` that may get the given id once the values in its name are known,
+// or "". A run that does not request such a command counts as complete without these values.
+func FindUnnamed(m *model.Manifest, id string) string {
+	for n := range m.Resources {
+		r := &m.Resources[n]
+		if _, waits := r.Spec.(*model.Waiting); waits && r.OnRequest && value.MayBecome(r.ID(), id) {
+			return r.ID()
+		}
+	}
+	return ""
 }

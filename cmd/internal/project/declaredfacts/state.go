@@ -83,5 +83,7 @@ func (f *Facts) DropLastStates(m *model.Manifest, memory *model.Memory) []model.
 	if len(f.Unread) > 0 {
 		return nil
 	}
-	return slices.DeleteFunc(memory.DropLastStates(m), func(r model.Record) bool { return strings.HasPrefix(r.ID, model.FactType+"#") })
+	return slices.DeleteFunc(memory.DropLastStates(m), func(r model.Record) bool {
+		return strings.HasPrefix(r.ID, model.FactType+"#") || len(f.unrequested) > 0 && FindUnnamed(m, r.ID) != ""
+	})
 }

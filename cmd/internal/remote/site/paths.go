@@ -26,6 +26,7 @@ type Paths struct {
 // the load.
 func ReadPaths(ctx context.Context, src manifests.Source) (manifests.Result, *Paths, error) {
 	paths := &Paths{}
+	src.DefersUnrequested = true // the host refuses a run that requests such a command
 	result, err := project.Read(ctx, src, project.ReadOptions{Adjust: func(_ *manifests.Source, types []model.Type) {
 		for i, t := range types {
 			types[i].Decode = func(b *model.Body) model.Spec {

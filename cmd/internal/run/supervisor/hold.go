@@ -116,7 +116,8 @@ func (s *Supervisor) planHeld(ctx context.Context, h *holdState) undo.ReviewInpu
 	plan := &model.Plan{Manifest: part, Whole: project.Whole, Memory: *s.run.Memory}
 	planned := walk.Predict(ctx, plan, engine.Options{Act: preview, SkipGuards: s.run.SkipGuards})
 	return undo.ReviewInput{
-		Whole: project.Whole, Part: part, Planned: planned, Edits: edits, IsComplete: len(project.Facts.Unread) == 0, Detection: s.logins.LockOutDetection(),
+		Whole: project.Whole, Part: part, Planned: planned, Edits: edits, Detection: s.logins.LockOutDetection(),
+		IsComplete: len(project.Facts.Unread) == 0 && !stored.MayHaveUnnamed(project.Whole),
 	}
 }
 
