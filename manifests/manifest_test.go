@@ -55,7 +55,7 @@ func TestManifestFields(t *testing.T) {
 		Ref: model.Ref{Type: "exec", Name: "third"}, Pos: model.Pos{File: "every-key.yaml", Line: 38, Column: 9},
 		Tags: []string{"all"}, OnRefresh: model.RefreshChecks, Tries: 1, TrySleep: time.Second,
 		Upstream:  []model.Edge{{On: 0, Refresh: true, By: model.BySubscribe}},
-		Footprint: model.Footprint{Uses: []string{"/tmp", "/a", "/b"}, MayLeavePartialOutput: true},
+		Footprint: model.Footprint{Uses: []string{"/tmp", "/a", "/b"}, MayLeavePartialOutput: true, IsRefreshOnly: true},
 	}, third); diff != "" {
 		t.Errorf("-want +got:\n%s", diff)
 	}

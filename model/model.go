@@ -473,6 +473,7 @@ type Stage struct {
 	Approve        func(steps []string) error // to be called before SharedWork.Steps are taken; nil allows all
 	Watching       func()                     // to be called once, when only watching is left: others may run meanwhile; may be nil
 	InheritsStdin  bool                       // for Command.InheritsStdin of an exec's command
+	HasNoTerminal  bool                       // an interactive command runs beside others, so it gets no terminal
 
 	// NextProcessTag returns an unused ProcessTag for a further process of this attempt. It is nil if ProcessTag is "".
 	NextProcessTag func() string

@@ -18,8 +18,16 @@ type Footprint struct {
 
 	Generates *fileset.Set // nil unless the resource is a command with `generates`
 
-	IsGroup   bool // the resource is an exec with `command: []`, which only requires other resources
+	IsGroup   bool // the resource is an exec with `command: []` or `steps`, which only names other resources
 	SkipsUndo bool // the resource is a command with `undo: skip`
+
+	IsConcurrent   bool // the resource is a command with `concurrent: true`
+	IsRefreshOnly  bool // the resource is a command with `refreshonly: true`
+	TakesArguments bool // the resource is a command with `arguments`
+	MayBeEmpty     bool // a pattern of the group may stand for a loop without items
+	// Steps is nil unless the resource is a group with `steps`. It then has the ids that each item selects.
+	Steps [][]string
+
 	// MayLeavePartialOutput is set if a failed attempt may leave an incomplete file that satisfies the resource's guards. The
 	// engine then adds a note when a guard skips the next attempt.
 	MayLeavePartialOutput bool

@@ -109,6 +109,8 @@ type World struct {
 	ForbidsCopies func() bool
 	// IsForced is as in exec.Options.
 	IsForced func(id string) bool
+	// ListArguments is as in exec.Options.
+	ListArguments func(id string) []string
 	// TestsAccess reports whether the test of the key access protects this run from a lock-out. It may be nil.
 	TestsAccess func() bool
 	// HasAccess reports whether the manifest has the key access. It may be nil.
@@ -165,6 +167,8 @@ func NewTable(w World) Table {
 		Site:     w.Site,
 		Terminal: w.Terminal,
 		IsForced: w.IsForced,
+
+		ListArguments: w.ListArguments,
 	}
 	purged := &sync.Map{} // directories that are an archive's alone
 	copies := &sync.Map{} // paths that a file resource copies from a source

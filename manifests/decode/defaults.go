@@ -82,6 +82,11 @@ func (d *decoder) readDefaults(f file, v *schema.Vocabulary, n *yaml.Node) *defa
 		case v.Name == "exec" && p.Name == "interactive":
 			d.refuse(frame.In(p.Name).Subject, f.Pos(key), nil, "defaults cannot make commands interactive, because a terminal shows their secrets",
 				"write interactive: true on each command that needs the terminal")
+		case v.Name == "exec" && p.Name == "concurrent":
+			d.refuse(frame.In(p.Name).Subject, f.Pos(key), nil, "defaults cannot make commands concurrent, because a deployment would inherit it",
+				"write concurrent: true on each server, watcher or linter")
+		case v.Name == "exec" && (p.Name == "arguments" || p.Name == "steps"):
+			d.refuse(frame.In(p.Name).Subject, f.Pos(key), nil, "defaults cannot give every command "+p.Name, "write it on each command that has them")
 		case p == schema.OwnProperty:
 			d.refuse(frame.In(p.Name).Subject, f.Pos(key), nil, "defaults cannot own objects", "write own: true on each resource whose object pruning may remove")
 		case f.off != "" || p.Kind == model.Template || p.Purpose == model.ForValues || p.Purpose == model.ForVariable || eval.VariesByResource(under),

@@ -11,9 +11,11 @@ func (d *decoder) digestProperties(ref model.Ref, off string, values map[string]
 	if d.digests.Normalize == nil {
 		d.digests.Normalize = d.env.ReplaceProjectDirs
 	}
-	if _, ok := values["interactive"]; ok && ref.Type == "exec" { // the key does not change what a command does, so it ends no hold
-		values = maps.Clone(values)
-		delete(values, "interactive")
+	for _, key := range []string{"interactive", "concurrent"} { // they do not change what a command does, so they end no hold
+		if _, ok := values[key]; ok && ref.Type == "exec" {
+			values = maps.Clone(values)
+			delete(values, key)
+		}
 	}
 	d.digests.Add(ref.Type, ref.Name)
 	if off != "" {

@@ -1,6 +1,9 @@
 package decode
 
 import (
+	"slices"
+	"strings"
+
 	"gopkg.in/yaml.v3"
 
 	"github.com/settle-cm/settle/manifests/entry"
@@ -9,13 +12,16 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// addScheduling records `on_request` and `closes` of command n for package resolve, and refuses the properties that
+// addScheduling records `on_request`, `steps` and `closes` of command n for package resolve, and refuses the properties that
 // contradict them.
 func (d *decoder) addScheduling(body *model.Body, n int) {
 	refuse := func(property, message, suggestion string) {
 		d.refuse(entry.Subject{ID: d.out.IDs[n], Property: property}, body.Values[property].Pos, nil, message, suggestion)
 	}
 	d.out.Resources[n].OnRequest = body.Bool("on_request")
+	if body.Has("steps") || slices.Contains(body.Unknown, "steps") {
+		d.addSteps(body, n)
+	}
 	if d.out.Resources[n].OnRequest && body.Bool("refreshonly") {
 		refuse("refreshonly", "a command with on_request cannot be refreshed, so it would never run", "drop one of them")
 	}
@@ -38,6 +44,18 @@ func (d *decoder) addScheduling(body *model.Body, n int) {
 	}
 	d.addReferences(body, n, model.ByRequire, entry.Closes)
 	d.out.Closers = append(d.out.Closers, entry.Link{From: n, Text: refs[0].Text, Pos: refs[0].Pos})
+}
+
+// addSteps marks command n as a group with `steps`, and adds each item as a dependency, so that package resolve finds unknown
+// names and cycles.
+func (d *decoder) addSteps(body *model.Body, n int) {
+	r := &d.out.Resources[n]
+	r.OnRequest, r.Footprint.IsGroup, r.Footprint.Steps = true, true, [][]string{}
+	for _, item := range body.Each("steps") {
+		name := entry.Reference{Text: "exec#" + strings.TrimPrefix(item.Text, "exec#"), Line: int32(item.Line), Column: int32(item.Column)}
+		step := entry.References{From: n, File: item.File, IsStep: true, Items: []entry.Reference{name}}
+		d.out.Links[model.ByRequire] = append(d.out.Links[model.ByRequire], step)
+	}
 }
 
 // findInEffect returns the first of the properties that the command has, or "". It ignores false, `undo: skip`, and the

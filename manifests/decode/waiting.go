@@ -128,7 +128,8 @@ func describeCommand(body *model.Body, r *resource, about model.About, w *model.
 func keepCertainObjects(body *model.Body, r *resource, w *model.Waiting) {
 	decidesObject := func(c model.Claim) bool { return c.Role != model.RoleNeeds && r.wrong[cmp.Or(c.Property, c.Kind)] }
 	if w.Decides || r.isUnnamed || r.wrong["ensure"] || r.wrong["path"] || slices.ContainsFunc(body.Objects, decidesObject) {
-		kept := model.Footprint{MayLeavePartialOutput: body.Footprint.MayLeavePartialOutput}
+		f := &body.Footprint
+		kept := model.Footprint{MayLeavePartialOutput: f.MayLeavePartialOutput, TakesArguments: f.TakesArguments, IsConcurrent: f.IsConcurrent}
 		*body = model.Body{Ref: body.Ref, Pos: body.Pos, Base: body.Base, Values: body.Values, Secrets: body.Secrets, Footprint: kept}
 	}
 	if at := slices.IndexFunc(body.Objects, func(c model.Claim) bool { return c.Kind == model.ObjectPath && c.IsExclusive() }); at >= 0 {

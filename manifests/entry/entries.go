@@ -133,6 +133,7 @@ type References struct {
 	ByDefault bool // they come from defaults
 	Restart   bool // they are those of restart_on, and stand among those of subscribe
 	Closes    bool // the references come from `closes`, and are listed under `require`
+	IsStep    bool // the references come from one item of `steps`, and are listed under `require`
 	IsDerived bool // the manifest names a role instance, and not these resources
 	Items     []Reference
 }

@@ -62,10 +62,14 @@ func (x *linkIndex) refuseCycle(cycle []int, sink *entry.Sink) {
 		if isBackward(by) {
 			to = n
 		}
-		if i == 0 {
-			first, property = link, by.String()
+		written := by.String()
+		if by == model.ByRequire && hasSteps(x.in.Resources[n]) {
+			written = "steps"
 		}
-		fmt.Fprintf(&b, "\n  %s: %s %s %s", entry.Line(link.Pos), x.in.IDs[link.From], verbs[by.String()], x.in.IDs[to])
+		if i == 0 {
+			first, property = link, written
+		}
+		fmt.Fprintf(&b, "\n  %s: %s %s %s", entry.Line(link.Pos), x.in.IDs[link.From], verbs[written], x.in.IDs[to])
 	}
 	s := entry.Subject{ID: x.in.IDs[first.From], Property: property}
 	sink.Refuse(s.Problem(first.Pos, b.String(), ""))

@@ -34,7 +34,8 @@ func refuseGroupTriggers(in entry.Entries, names *names, sink *entry.Sink) {
 	}
 }
 
-// expandGroups replaces each group in indexes by the resources that it requires, also through nested groups.
+// expandGroups replaces each group in indexes by the resources that it requires, also through nested groups. It leaves
+// out their concurrent commands, which change nothing.
 func expandGroups(resources []model.Resource, indexes []int) (expanded []int) {
 	isSeen := map[int]bool{}
 	for open := slices.Clone(indexes); len(open) > 0; open = open[1:] {
@@ -44,7 +45,7 @@ func expandGroups(resources []model.Resource, indexes []int) (expanded []int) {
 			continue
 		}
 		for _, e := range resources[n].Upstream {
-			if e.By == model.ByRequire && !isSeen[n] {
+			if e.By == model.ByRequire && !isSeen[n] && !resources[e.On].Footprint.IsConcurrent {
 				open = append(open, e.On)
 			}
 		}

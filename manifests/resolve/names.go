@@ -109,6 +109,10 @@ func (x *names) find(link entry.Link, property string, opts Options, sink *entry
 		if property == "subscribe" && from.Type == "exec" && ref.Type == "file" {
 			advice = "declare it with its content; if settle does not write the file, name its path under inputs, without subscribe and refreshonly"
 		}
+		if property == "steps" {
+			refuse(x.explainUnknownStep(ref))
+			return 0, false
+		}
 		refuse("no resource "+ref.String(), cmp.Or(x.suggestName(link.Text, ref.Name), advice))
 	}
 	return n, ok

@@ -40,6 +40,7 @@ func (named requests) check(names *names, link entry.Link, by model.EdgeKind, si
 	}
 	switch {
 	case !exists || !in.Resources[first].OnRequest:
+	case hasSteps(in.Resources[first]) && !in.Resources[dependent].OnRequest: // see refuseRequiredSteps
 	case mayDependOnRequest(&in.Resources[dependent], by):
 		named[[2]int{dependent, first}] = true
 	default:

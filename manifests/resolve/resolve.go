@@ -33,8 +33,11 @@ func Resolve(in entry.Entries, opts Options, sink *entry.Sink) Result {
 	names := indexNames(in, sink)
 	requests := checkRequests(in, names, sink)
 	refuseGroupTriggers(in, names, sink)
+	refuseConcurrentPublishers(in, names, sink)
+	refuseRequiredSteps(in, names, sink)
 	patterns.AddUnnamed(&in, names.has, sink)
 	patterns.Expand(&in, names.has, sink)
+	listSteps(in, names, requests)
 	cycles := addEdges(in, names, opts, sink)
 	resolveCovers(&in, names, opts, sink)
 	resolvePins(&in, names, opts, sink)
@@ -61,7 +64,7 @@ func Resolve(in entry.Entries, opts Options, sink *entry.Sink) Result {
 // verbs say how a resource stands to the one that a property names.
 var verbs = map[string]string{
 	"require": "requires", "subscribe": "subscribes to", "before": "goes before", "notify": "notifies",
-	entry.RestartOn: "subscribes to", entry.Closes: "closes",
+	entry.RestartOn: "subscribes to", entry.Closes: "closes", "steps": "lists",
 }
 
 // isBackward reports whether a property belongs to the resource that goes first.
@@ -80,6 +83,9 @@ func addEdges(in entry.Entries, names *names, opts Options, sink *entry.Sink) (c
 			property := property
 			if links.Closes {
 				property = entry.Closes
+			}
+			if links.IsStep {
+				property = "steps"
 			}
 			if links.Restart {
 				r := &in.Resources[links.From]

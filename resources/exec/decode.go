@@ -66,6 +66,9 @@ func (w *world) decode(b *model.Body) model.Spec {
 	c.inputs = inputs{Inputs: w.Inputs, ref: b.Ref, cwd: c.cwd}
 	c.inputs.decode(b, c.guards.Creates)
 	c.decodeUndo(b)
+	c.decodeArguments(b)
+	c.decodeConcurrent(b)
+	b.Footprint.IsRefreshOnly = c.guards.RefreshOnly
 	c.checkPins(b)
 	b.Footprint.Uses = c.listUses(b)
 	if len(c.guards.Creates) > 0 {
@@ -289,7 +292,7 @@ func checkShell(b *model.Body) {
 		return
 	}
 	program, arguments, several := strings.Cut(words[0].Text, " ")
-	known := slices.Contains([]string{"sh", "bash", "dash", "ksh", "zsh", "ash"}, filepath.Base(program))
+	known := slices.Contains(knownShells, filepath.Base(program))
 	takesText := slices.ContainsFunc(words[1:], func(v model.Value) bool {
 		return strings.HasPrefix(v.Text, "-") && strings.Contains(v.Text, "c")
 	})

@@ -40,6 +40,8 @@ type Options struct {
 	Terminal Terminal // nil if settle has no terminal
 	// IsForced reports whether settle task --force runs the command with this id now. It may be nil.
 	IsForced func(id string) bool
+	// ListArguments returns the words that settle task passes to the command with this id, or nil. It may be nil.
+	ListArguments func(id string) []string
 }
 
 // world is shared by all execs of a run.
@@ -49,6 +51,7 @@ type world struct{ Options }
 type command struct {
 	w          *world
 	argv       []string
+	arguments  []string // the end of argv, which text lacks
 	text       commandText
 	shell      bool
 	base       model.Base

@@ -2,32 +2,73 @@ package exec
 
 import (
 	"context"
+	"slices"
 
 	"github.com/settle-cm/settle/model"
 )
 
 // groupRefuses are the properties that would have no effect on a group, because it never runs and never changes.
 var groupRefuses = []string{
-	"closes", "creates", "generates", "inputs", "interactive", "notify", "onlyif", "pins", "reboots", "refreshonly", "subscribe", "undo", "unless",
+	"arguments", "closes", "concurrent", "creates", "generates", "inputs", "interactive", "notify", "onlyif", "pins", "reboots",
+	"refreshonly", "subscribe", "undo", "unless",
 }
 
-// group is an exec with `command: []`. It only gives a name to the resources under `require`.
+var stepsProperty = model.Property{
+	Name: "steps", Kind: model.Texts, Example: "[clean, build]",
+	Meaning: "names of commands that settle task runs in this order, as if they were typed; makes the resource a group on request",
+	More: `An item with * selects all matching commands, also those on request, and sets no order among them.
+
+Only settle task and other steps can name such a group, so nothing can require it. It excludes command, require and before, ` +
+		`and cannot be a default.`,
+}
+
+// group is an exec with `command: []` or `steps`. It only gives a name to the resources under `require` or `steps`.
 type group struct{}
 
 // isGroup reports whether b declares a group. An expression that gives an empty list is a mistake, and no group.
 func isGroup(b *model.Body) bool {
+	if hasSteps(b) {
+		return true
+	}
 	v := b.Values["command"]
 	return v.Shape == model.List && len(v.Items) == 0 && v.Placeholders == nil && !b.CCM && b.Has("require")
 }
 
 func decodeGroup(b *model.Body) model.Spec {
 	b.Footprint.IsGroup = true
+	members := "require"
+	if hasSteps(b) {
+		members = "steps"
+		checkSteps(b)
+	}
 	for _, property := range groupRefuses {
 		if v, isSet := b.Values[property]; isSet && !v.Default {
-			b.Refuse(property, "a group runs nothing itself, so it cannot have "+property, "move it to the commands under require")
+			b.Refuse(property, "a group runs nothing itself, so it cannot have "+property, "move it to the commands under "+members)
 		}
 	}
 	return group{}
+}
+
+func hasSteps(b *model.Body) bool { return b.Has("steps") || slices.Contains(b.Unknown, "steps") }
+
+// checkSteps refuses what contradicts `steps`. Package manifests resolves the items.
+func checkSteps(b *model.Body) {
+	isWritten := func(property string) bool { return b.Has(property) && !b.Values[property].Default }
+	if b.Has("steps") && len(b.Each("steps")) == 0 {
+		b.Refuse("steps", "steps is empty, so the group would run nothing", "list the names of its commands")
+	}
+	if v := b.Values["command"]; isWritten("command") && (v.Shape != model.List || len(v.Items) > 0) {
+		b.Refuse("command", "a group with steps runs nothing itself, so it cannot have command",
+			"move it to a command of its own, and list that under steps")
+	}
+	if isWritten("on_request") && !b.Bool("on_request") {
+		b.Refuse("on_request", "a group with steps is always on request", "drop on_request")
+	}
+	for _, property := range []string{"require", "before"} {
+		if isWritten(property) {
+			b.Refuse(property, "a group with steps cannot have "+property, "list all commands under steps, in their order")
+		}
+	}
 }
 
 // Check implements model.Spec.

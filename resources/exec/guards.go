@@ -35,13 +35,16 @@ func InstanceGuards(opts Options) func(b *model.Body) func(context.Context, mode
 	}
 }
 
-// force makes guards ignore `inputs`, `creates` and `refreshonly`, for settle task --force.
-func force(guards *model.Guards) {
+// force makes guards ignore `inputs`, `creates` and `refreshonly`, for settle task with --force or with words after --.
+func (c *command) force(guards *model.Guards) {
 	read := guards.ReadInputs
 	guards.RefreshOnly = false
 	guards.ReadInputs = func(ctx context.Context) (due string, warnings []string, err error) {
 		if read != nil {
 			_, warnings, err = read(ctx)
+		}
+		if c.listGivenArguments() != nil {
+			return "it has words after --", warnings, err
 		}
 		return "--force", warnings, err
 	}

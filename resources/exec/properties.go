@@ -14,6 +14,7 @@ A program name without a slash is looked up in path, else in PATH. A name with a
 
 With require, the empty list [] makes the resource a group. It runs nothing itself, and settle task NAME runs what it requires.`,
 		Example: "/usr/bin/tar -xzf app.tar.gz"},
+	argumentsProperty,
 	{Name: "provider", Kind: model.Choice, Choices: []string{"posix", "shell"}, Default: "posix", Meaning: "posix splits the command into words and starts it without a shell; shell runs the text with /bin/sh -c",
 		More: `settle inserts values as data. With posix, ${var.x} is one word or a part of one. In shell text, settle quotes the value for its place: between words, in "…", in '…' and in $(…). Where quoting is impossible, the expression is an error: in here-documents, backquotes, comments, arithmetic and names, and in text that eval or sh -c read again. There, pass the value with environment: {NAME: "${var.x}"} and use "$NAME".
 
@@ -68,7 +69,9 @@ If a guard cannot start, is killed or times out, the resource fails.`,
 		Example: "true"},
 	closesProperty,
 	onRequestProperty,
+	stepsProperty,
 	interactiveProperty,
+	concurrentProperty,
 	{Name: "reboots", Kind: model.Bool, Default: "false", Meaning: "the command reboots the machine; a reboot that began counts as done once the machine has booted again",
 		More: `A reboot ends settle before the command ends. Without this property its refresh stays owed, and the next run reboots again. With it, settle records the boot in which the command began. In a later boot the command counts as a success: its owed refresh and its creates are settled, and its subscribers are refreshed. In the same boot it runs again.
 

@@ -63,7 +63,7 @@ func (c *command) decide(ctx context.Context, ask model.Ask) (model.Decision, er
 	}
 	isForced := c.isForced()
 	if isForced {
-		force(&guards)
+		c.force(&guards)
 	}
 	guards.RunGuard = func(ctx context.Context, g model.Guard) (int, error) { return c.runGuard(ctx, who, g) }
 	d, err := guards.Decide(ctx, ask)
@@ -182,6 +182,9 @@ func (c *command) process(who account, argv []string, tag string) model.Command 
 
 // Run runs the command once.
 func (c *command) Run(ctx context.Context, stage model.Stage) (model.Effect, error) {
+	if stage.HasNoTerminal {
+		c = c.withoutTerminal()
+	}
 	who, err := c.account()
 	if err != nil {
 		return model.Effect{}, err
@@ -328,7 +331,7 @@ func (e redactedError) Unwrap() error { return e.err }
 func (c *command) About() model.About {
 	check := len(c.unchanged) > 0 && !slices.ContainsFunc(c.returns, func(code int) bool { return !slices.Contains(c.unchanged, code) })
 	about := model.About{
-		Command:   c.show(&c.text),
+		Command:   c.show(&c.text) + c.showArguments(),
 		Cwd:       c.cwd,
 		User:      c.otherUser(),
 		Quiet:     c.log == "false",

@@ -44,7 +44,11 @@ func (p *patterns) expand(links *entry.References, by model.EdgeKind) []entry.Re
 			continue
 		}
 		found := p.match(ref, links.Link(i).Pos)
-		if len(found) == 0 && !slices.ContainsFunc(p.in.Omitted, func(o model.Ref) bool { return mayOverlap(ref, o) }) {
+		mayBeOmitted := slices.ContainsFunc(p.in.Omitted, func(o model.Ref) bool { return mayOverlap(ref, o) })
+		if f := &p.in.Resources[links.From].Footprint; f.IsGroup && mayBeOmitted {
+			f.MayBeEmpty = true
+		}
+		if len(found) == 0 && !mayBeOmitted {
 			items = append(items, item)
 		} else if by == model.BySubscribe { // do not warn just because a loop has no items
 			p.in.RefreshOnly = slices.DeleteFunc(p.in.RefreshOnly, func(l entry.Link) bool { return l.From == links.From })

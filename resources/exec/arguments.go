@@ -1,0 +1,115 @@
+package exec
+
+import (
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/shelltext"
+)
+
+var argumentsProperty = model.Property{
+	Name: "arguments", Kind: model.Texts,
+	Meaning: `words that follow the command, or "$@" in a shell; settle task NAME -- WORDS replaces them`,
+	More: `Without this property, settle task refuses words for the command. Write [] to pass none by default. ` +
+		`Each word stays one argument. Guards and dependencies do not get the words.
+
+Words after -- act like --force, and the next call without them runs the command again.
+
+It excludes creates and an undo command, and cannot be a default.`,
+	Example: "[./...]",
+}
+
+// knownShells take the words after the text of -c as $0 and "$@".
+var knownShells = []string{"sh", "bash", "dash", "ksh", "zsh", "ash"}
+
+// allArguments is how a shell text uses the words.
+const allArguments = `"$@"`
+
+const passInVariable = "pass the value in a variable instead"
+
+// decodeArguments appends the words of settle task, or else the words under `arguments`, to c.argv. It needs the decoded undo.
+func (c *command) decodeArguments(b *model.Body) {
+	b.Footprint.TakesArguments = b.Has("arguments") || slices.Contains(b.Unknown, "arguments")
+	if !b.Has("arguments") || len(c.argv) == 0 {
+		return
+	}
+	if message, suggestion := c.findArgumentConflict(b); message != "" {
+		b.Refuse("arguments", message, suggestion)
+	}
+	if c.arguments = c.listGivenArguments(); c.arguments == nil {
+		c.arguments = b.Texts("arguments")
+	}
+	if c.shell && len(c.arguments) > 0 {
+		c.argv = append(c.argv, c.argv[0]) // $0
+	}
+	c.argv = append(c.argv, c.arguments...)
+}
+
+// findArgumentConflict returns why the words could be lost or become code, or why a later run could mistake their result.
+func (c *command) findArgumentConflict(b *model.Body) (message, suggestion string) {
+	switch {
+	case b.Has("creates"):
+		return "a run with other words would satisfy creates", "write inputs and generates, or " + passInVariable
+	case c.undo != nil && c.undo.word != "skip" && c.undo.word != "false":
+		return "an undo would not get the words", passInVariable
+	case c.shell:
+		return c.findShellConflict(b)
+	case endsWithShellText(c.argv):
+		return "the first word would become $0", "write provider: shell, and " + allArguments + " in the text"
+	}
+	if program := shelltext.NewReader(append(slices.Clone(c.argv), model.PlaceholderByte))(len(c.argv), ""); program != "" {
+		return program + " would run the words as code", passInVariable
+	}
+	return "", ""
+}
+
+// findShellConflict is findArgumentConflict for a shell command. It examines "$@" as if it were an inserted value.
+func (c *command) findShellConflict(b *model.Body) (message, suggestion string) {
+	if !slices.Contains(knownShells, filepath.Base(c.argv[0])) {
+		return c.argv[0] + " might read the words as its own options", "put the text into a script, and start it with provider: posix"
+	}
+	text := c.argv[len(c.argv)-1]
+	uses := slices.Repeat([]model.Placeholder{{Text: "a; b", Expr: allArguments}}, strings.Count(text, allArguments))
+	if len(uses) == 0 {
+		return "the text has no " + allArguments + ", so it would ignore the words",
+			"write " + allArguments + " where they belong, with the quotes"
+	}
+	if _, _, err := c.fill(b.Texts("shell"), strings.ReplaceAll(text, allArguments, model.PlaceholderByte), uses); err != nil {
+		return err.Error(), "write " + allArguments + " only among the arguments of a program"
+	}
+	return "", ""
+}
+
+// endsWithShellText reports whether argv has the form sh -c TEXT.
+func endsWithShellText(argv []string) bool {
+	if len(argv) < 3 || !slices.Contains(knownShells, filepath.Base(argv[0])) {
+		return false
+	}
+	option := argv[len(argv)-2]
+	return strings.HasPrefix(option, "-") && strings.HasSuffix(option, "c")
+}
+
+// listGivenArguments returns the words that settle task has for this command, or nil.
+func (c *command) listGivenArguments() []string {
+	if c.w.ListArguments == nil {
+		return nil
+	}
+	return c.w.ListArguments(c.inputs.ref.String())
+}
+
+// showArguments returns the words as the end of the command's text in a report.
+func (c *command) showArguments() string {
+	if len(c.arguments) == 0 {
+		return ""
+	}
+	words := make([]string, len(c.arguments))
+	for i, word := range c.arguments {
+		words[i] = c.w.Commands.Redact.Redact(word) // before quoting, which could split a secret
+	}
+	if c.shell {
+		return "\n# " + allArguments + ": " + c.w.Join(words)
+	}
+	return " " + c.w.Join(words)
+}

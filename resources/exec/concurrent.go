@@ -1,0 +1,49 @@
+package exec
+
+import (
+	"slices"
+
+	"github.com/settle-cm/settle/model"
+)
+
+var concurrentProperty = model.Property{
+	Name: "concurrent", Kind: model.Bool, Default: "false",
+	Meaning: "settle task may run the command beside any other call, without the lock. It implies unchanged: true",
+	More: `For a server, a watcher, or a linter that a git hook calls; never for a deployment or a migration. ` +
+		`The concurrent commands of a group start together.
+
+The state does not record the command. So it excludes inputs, creates, undo, closes, refreshonly and subscribers, and cannot be a default.`,
+	Example: "true",
+}
+
+// decodeConcurrent reads `concurrent`, and refuses the properties that need the state. It needs the decoded undo.
+func (c *command) decodeConcurrent(b *model.Body) {
+	if !b.Bool("concurrent") {
+		return
+	}
+	c.unchanged, b.Footprint.IsConcurrent = c.returns, true
+	unchanged, hasUnchanged := b.Values["unchanged"]
+	for _, p := range []struct {
+		name  string
+		isSet bool
+	}{
+		{"inputs", b.Has("inputs") || slices.Contains(b.Unknown, "inputs")},
+		{"creates", b.Has("creates") || slices.Contains(b.Unknown, "creates")},
+		{"undo", c.undo != nil && c.undo.word != "skip"},
+		{"closes", b.Has("closes")},
+		{"reboots", c.reboots},
+		{"refreshonly", c.guards.RefreshOnly},
+		{"another value of unchanged", hasUnchanged && !unchanged.Default && !unchanged.Bool},
+	} {
+		if p.isSet {
+			b.Refuse("concurrent", "the state does not record a concurrent command, so it cannot have "+p.name, "drop one of them")
+		}
+	}
+}
+
+// withoutTerminal returns a copy of c that runs as if it were not interactive.
+func (c *command) withoutTerminal() *command {
+	plain := *c
+	plain.surroundings.IsInteractive, plain.isBatch = false, c.isBatch || c.surroundings.IsInteractive
+	return &plain
+}

@@ -1,0 +1,6 @@
+edition: 3
+defaults:
+  exec: {arguments: [], concurrent: true, steps: [build]}
+resources:
+  - exec:
+      - build: {command: make}
