@@ -74,7 +74,7 @@ func (l *lender) run(ctx context.Context, id string, cmd model.Command, returns 
 		defer finish()
 	}
 	exit, err := t.Run(ctx, cmd)
-	if key != nil && l.request.IsAfterLock {
+	if key != nil && l.request.Task.RunsServer(id) {
 		return exit, nil // it changes nothing, so its exit status decides
 	}
 	return exit, err

@@ -28,10 +28,11 @@ import (
 type taskCommand struct {
 	Names []string `arg:"" optional:"" name:"task" sep:"none" help:"Names of commands, run one after the other. Without a name, the commands are listed."`
 
-	File  string `short:"f" placeholder:"FILE" help:"The manifest. Default: the nearest settle.yaml in the checkout."`
-	Force bool   `help:"Run the named commands whatever inputs, creates and refreshonly say. onlyif and unless still decide."`
-	Raw   bool   `help:"Pass on the exact standard output of the named commands, including secrets and commands of a CI runner."`
-	Again bool   `help:"Repeat changes that were undone."`
+	File   string `short:"f" placeholder:"FILE" help:"The manifest. Default: the nearest settle.yaml in the checkout."`
+	Force  bool   `help:"Run the named commands whatever inputs, creates and refreshonly say. onlyif and unless still decide."`
+	DryRun bool   `help:"Show what would run, in order, and change nothing. Guards and facts still run."`
+	Raw    bool   `help:"Pass on the exact standard output of the named commands, including secrets and commands of a CI runner."`
+	Again  bool   `help:"Repeat changes that were undone."`
 	valueFlags
 
 	Parallel *int `placeholder:"N" help:"Run at most N resources at once. Default: parallel in the manifest, else 1."`
@@ -53,6 +54,7 @@ Examples:
     settle task clean test            one after the other
     settle task build --force         although its inputs are unchanged
     settle task release --var tag=v2
+    settle task test -- -run X        for a command with arguments
     settle task --raw dump >dump.sql  with no secret hidden in the file
 
 Exits as settle apply does.`
@@ -85,8 +87,9 @@ func findManifest(file string) (string, error) {
 }
 
 func (c *taskCommand) run(a *app) []exit.Ending {
-	if at := slices.Index(a.args, "--"); at >= 0 && at < len(a.args)-1 { // kong has read these words as names
-		return a.printRefusal(exit.Refuse(exit.Usage, "settle task takes no arguments after --: pass a value with --var NAME=VALUE"))
+	words := c.cutWords(a)
+	if len(c.Names) == 0 && len(words) > 0 {
+		return a.printRefusal(exit.Refuse(exit.Usage, "the words after -- are for one command, so give its name before --"))
 	}
 	path, err := findManifest(c.File)
 	if err != nil {
@@ -102,7 +105,26 @@ func (c *taskCommand) run(a *app) []exit.Ending {
 	if len(c.Names) == 0 {
 		return c.list(a, path)
 	}
-	j := a.newJob(mode.Apply, *c.reportFlags(), *c.runFlags(), selectFlags{}, c.valueFlags)
+	return c.call(a, path, words)
+}
+
+// cutWords returns the words after --. It removes them from c.Names, where kong has put them, and from a.args, in which other code
+// looks for flags.
+func (c *taskCommand) cutWords(a *app) (words []string) {
+	if at := slices.Index(a.args, "--"); at >= 0 {
+		a.args, words = a.args[:at], a.args[at+1:]
+		c.Names = c.Names[:max(len(c.Names)-len(words), 0)]
+	}
+	return words
+}
+
+// call runs or plans the named commands of the manifest at path.
+func (c *taskCommand) call(a *app, path string, words []string) []exit.Ending {
+	m := mode.Apply
+	if c.DryRun {
+		m = mode.Plan
+	}
+	j := a.newJob(m, *c.reportFlags(), *c.runFlags(), selectFlags{}, c.valueFlags)
 	ctx, stop := a.signals.Watch(context.Background(), j.Grace)
 	defer stop()
 	options := j.LoadOptions(a.inputs(ctx, j.values, path))
@@ -111,15 +133,20 @@ func (c *taskCommand) run(a *app) []exit.Ending {
 	j.Task, j.Keep = &task.Call{}, journal.KeepAsBefore
 	if l.Refused == nil {
 		ids, refused := findTasks(l.Whole, c.Names, path)
+		if refused == nil {
+			j.Task = task.New(ids, c.Force)
+			refused = j.Task.PassWords(ctx, l, words)
+		}
 		if refused != nil {
 			return a.printRefusal(refused)
 		}
-		j.Selection.Only, j.Task = ids, task.New(l.Whole, ids, c.Force)
 		j.Task.PassesStdin, j.Task.IsRaw = !terminal.IsTerminal(os.Stdin), c.Raw
+		j.Task.HasParallel, j.Task.HasTerminal = c.Parallel != nil, j.Terminal != nil
+		j.Selection.Only = ids
 	}
 	all := []*scope.Project{l}
 	j.Prepare(ctx, all)
-	return a.startAfterLock(ctx, &j.Request, l, a.runManifests(ctx, j, all))
+	return a.runManifests(ctx, j, all)
 }
 
 // list prints the names and descriptions of the commands.

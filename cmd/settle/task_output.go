@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/report/joblog"
 	"github.com/settle-cm/settle/cmd/internal/report/publish"
 	"github.com/settle-cm/settle/cmd/internal/run/scope"
@@ -13,9 +14,9 @@ import (
 )
 
 // directTaskOutput reserves standard output for the named commands of settle task, and sends the report to standard error.
-// It leaves o as it is for other commands.
+// It leaves o as it is for other commands, and for --dry-run.
 func (a *app) directTaskOutput(o *publish.Options, call *task.Call) {
-	if call == nil {
+	if call == nil || o.Mode == mode.Plan {
 		return
 	}
 	p := &joblog.Passthrough{
@@ -33,7 +34,7 @@ func (a *app) directTaskOutput(o *publish.Options, call *task.Call) {
 	if p.InCI && !isFile {
 		p.Guard = &joblog.Guard{}
 	}
-	a.taskOutput, o.Task = p, p
+	a.taskOutput, o.Task, o.IsSummedUp = p, p, call.IsSummedUp
 	call.HasDamagedOutput = func() bool { return p.Data.Err() != nil }
 	o.Out, o.Color, o.Columns = a.err.Stream, a.err.Color, a.err.Columns
 }

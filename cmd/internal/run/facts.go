@@ -61,7 +61,7 @@ func (j *Request) peekState(l *scope.Project) (memory model.Memory, lost *recove
 	}
 	snap, err := store.Read()
 	pause, _ := store.Paused(time.Now()) // the run itself reports an error later
-	if err != nil || j.Mode == mode.Apply && j.saved == nil && (snap.Active != nil || pause != nil) {
+	if err != nil || j.Mode == mode.Apply && j.saved == nil && (snap.Active != nil && !j.mayReadBeside(l, snap.Active) || pause != nil) {
 		return memory, nil, false
 	}
 	l.InputFiles.Load = store.ReadInputs

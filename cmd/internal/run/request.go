@@ -79,9 +79,6 @@ type Request struct {
 	// Admitted is called when an apply has passed the rules that refuse a run, before its first resource. It may be nil.
 	Admitted func()
 
-	AfterLock   *AfterLock // set by the run if the last name has to start after the lock is released
-	IsAfterLock bool       // set by the caller when it starts AfterLock
-
 	made     *model.SavedPlan // the plan that this request has made
 	loaded   []*scope.Project // all manifests of this command
 	together []string         // absolute paths of all manifests of this command
@@ -124,6 +121,9 @@ func (j *Request) Prepare(ctx context.Context, all []*scope.Project) {
 			j.readFactsEarly(ctx, l)
 		}
 		l.DropAssumedFacts(ctx)
+		if j.Task != nil && l.Refused == nil {
+			j.Selection.Only = j.Task.ExpandSteps(l.Whole)
+		}
 	}
 	j.Selection.Only = SelectResources(all, j.Selection).Only // a saved plan names resources with their types
 	for _, l := range all {
@@ -138,6 +138,9 @@ func (j *Request) Prepare(ctx context.Context, all []*scope.Project) {
 			j.checkPermission(l)
 			checkVariables(l, j.Selection)
 			j.checkSavable(l)
+		}
+		if l.Refused == nil && len(j.Selection.Only) > 0 {
+			l.Refuse(j.Task.AdmitGroups(l))
 		}
 	}
 	addProcessor(j, all)
@@ -170,7 +173,9 @@ func (j *Request) checkPermission(l *scope.Project) {
 }
 
 // IsParallel reports whether several resources of a manifest may run at the same time. m may be nil.
-func (j *Request) IsParallel(m *model.Manifest) bool { return m != nil && parallelism(j, m) > 1 }
+func (j *Request) IsParallel(m *model.Manifest) bool {
+	return m != nil && (parallelism(j, m) > 1 || j.Task != nil && j.Task.MayStartTogether(m))
+}
 
 func parallelism(j *Request, m *model.Manifest) int {
 	if j.Parallel != nil {

@@ -53,6 +53,8 @@ type Progress interface {
 	Times() []model.Times
 	// Explain prints why a name of settle task has run no command.
 	Explain(line string)
+	// PrintNotes prints the warnings and notes that the report has so far. The end of the report does not repeat them.
+	PrintNotes()
 }
 
 // run is the plan or the apply of one manifest.
@@ -111,9 +113,13 @@ func (j *Request) Run(ctx context.Context, l *scope.Project, show Progress) exit
 	r.collect(ctx)
 	r.verifyAndUndo(ctx)
 	r.compareGathered(ctx)
+	rows := r.omitTail()
 	r.report(ctx)
 	r.mergePreRebootReport()
 	r.saveAndClose()
+	if j.Task != nil {
+		r.finishCall(ctx, rows)
+	}
 	return r.end
 }
 
@@ -152,6 +158,7 @@ func (r *run) open(ctx context.Context) bool {
 		l.Guards.Forget()
 	}
 	r.sumSources(ctx)
+	r.noteSelection()
 	l.Report.Warnings = append(l.Report.Warnings, resources.LoadOwedUnits(r.World(), r.Mode == mode.Plan)...)
 	l.Report.Warnings = append(l.Report.Warnings, resources.NoteLabels()...)
 	r.show.Inform(l.Manifest.PreMessage)
@@ -170,6 +177,9 @@ func (r *run) admit(ctx context.Context) *exit.Refusal {
 	}
 	if r.saved != nil && r.hasUnfinishedUndo() {
 		return r.refuseStale("an undo was stopped, and settle undo has to finish it")
+	}
+	if refused := task.AdmitWords(r.l, &r.state.Memory); refused != nil {
+		return refused
 	}
 	if refused := r.admitAccess(ctx); refused != nil {
 		return refused
@@ -227,16 +237,20 @@ func (r *run) newEngineOptions(s *schedule.Schedule) engine.Options {
 	var watch engine.Watch
 	act, tagOffset := r.chooseAct(s), 0
 	if r.isInTurn {
-		watch, act, tagOffset = r.turns.Watch(shown, r.done, r.show.Watch), r.leaveLastForAfterLock(r.turns.Wrap(act)), r.usedTags
+		watch, act, tagOffset = r.turns.Watch(shown, r.done, r.show.Watch), r.turns.Wrap(act, r.usedTags), r.usedTags
 	} else {
 		watch = r.show.Watch(shown, r.done)
 	}
 	watch = r.supervisor.WatchRefreshes(watch)
+	jobs, hasTerminal := parallelism(r.Request, s.Manifest), r.Terminal != nil && r.Mode == mode.Apply
+	if r.isInTurn && r.turns.StartsTogether() {
+		jobs, hasTerminal = len(s.Manifest.Resources), false
+	}
 	return engine.Options{
-		TagOffset: tagOffset, Act: act, Jobs: parallelism(r.Request, s.Manifest), FailFast: s.Input.FailFast && r.Mode == mode.Apply,
+		TagOffset: tagOffset, Act: act, Jobs: jobs, FailFast: s.Input.FailFast && r.Mode == mode.Apply,
 		SkipGuards: r.SkipGuards, Probe: r.AskHelpers, Journal: r.state, RemembersState: r.state.locked != nil,
 		Grace: r.Grace, Boot: proc.BootID(), FindStray: proc.FindStray, Watch: r.state.recordProgress(shown, watch), Now: time.Now,
-		HasTerminal: r.Terminal != nil && r.Mode == mode.Apply, IsFailFastImplied: r.Task != nil,
+		HasTerminal: hasTerminal, IsFailFastImplied: r.Task != nil,
 	}
 }
 
@@ -303,7 +317,6 @@ func (r *run) report(ctx context.Context) {
 	if r.state.locked != nil {
 		report.Backup = r.describeBackup()
 	}
-	r.omitAfterLock()
 	report.Summary = model.Summarize(r.Mode == mode.Plan, report.Resources, 0)
 	report.Summary.SetOwed(r.state.owed())
 	report.MarkOwed(r.state.owed())
@@ -311,10 +324,7 @@ func (r *run) report(ctx context.Context) {
 	if model.ReportsWithheldRefreshes.In(r.l.Whole.Edition) {
 		report.Withheld = report.ListWithheld()
 	}
-	if ctx.Err() != nil && (exit.StoppedShort(r.results) || r.scope.NeedsVerification()) {
-		r.end.Cause = context.Cause(ctx)
-	}
-	r.end.Denied = exit.AllDenied(r.results)
+	r.reportStop(ctx)
 	if r.Mode == mode.Plan && r.end.Denied {
 		r.end.Refused = exit.RefuseForbiddenGuards(r.results, report.Resources)
 	}
@@ -329,6 +339,17 @@ func (r *run) report(ctx context.Context) {
 		}
 		r.end.Refused = r.refuseStale(cause)
 		r.err = nil
+	}
+}
+
+// reportStop records in r.end what has stopped the latest pass: a signal, missing rights, or the need for the lock.
+func (r *run) reportStop(ctx context.Context) {
+	if ctx.Err() != nil && (exit.StoppedShort(r.results) || r.scope.NeedsVerification()) {
+		r.end.Cause = context.Cause(ctx)
+	}
+	r.end.Denied = exit.AllDenied(r.results)
+	if refused, ok := errors.AsType[*exit.Refusal](r.err); ok && r.state.isUnlocked {
+		r.end.Refused, r.err = refused, nil
 	}
 }
 
@@ -358,9 +379,14 @@ func (r *run) saveAndClose() {
 // closeState completes the report, stores it in the history, and releases the lock. It redacts the masked
 // values first, because a command can mask a value that an earlier part of the report contains.
 func (r *run) closeState() {
+	r.finishReport()
+	r.state.close(&r.end, r.EnvironSecrets)
+}
+
+// finishReport writes r.end into the report, and redacts the masked values.
+func (r *run) finishReport() {
 	r.end.Finish()
 	r.l.Report = r.Masks.RedactReport(r.l.Report)
-	r.state.close(&r.end, r.EnvironSecrets)
 }
 
 // saveState saves everything that later runs need from this apply, continuing after errors. The returned error includes

@@ -25,8 +25,11 @@ type runState struct {
 	journalPosition string           // the journal position at the start of the run
 	keep            int
 	isJournalLost   bool // the journal is missing, but reports of earlier runs exist
-	isBusy          bool // a plan found a running apply
+	isBusy          bool // a run without the lock found a running apply
 	manualRefreshes int  // number of refreshes that --refresh added to Owed
+
+	isUnlocked bool        // settle task goes on without the lock; Memory is then the state when it began to do so
+	location   model.State // of that state
 
 	lastChange  string         // see model.SavedPlan
 	nameRecords []model.Record // records from updateForNames; a refused run must not write them
@@ -51,12 +54,15 @@ func (r *run) openState(ctx context.Context) (*runState, *exit.Refusal) {
 	}
 	l.Report.State.Dir, l.Store = store.Dir, store
 	l.InputFiles.Load = func() []byte { return l.Store.ReadInputs() }
+	if m := r.openUnlocked(ctx, store); m != nil {
+		return m, nil
+	}
 	var m *runState
 	var refused *exit.Refusal
 	if r.Mode == mode.Plan {
 		m, refused = r.readPlanState(store)
 	} else {
-		m, refused = lockState(ctx, r.Request, l, store, true)
+		m, refused = r.lockState(ctx, store, true)
 	}
 	if now, _ := l.LocateState(r.StateDir); now.Identity != store.Identity { // the previous lock holder renamed the state
 		if m != nil {
@@ -103,14 +109,15 @@ func (r *run) readPlanState(store journal.Store) (*runState, *exit.Refusal) {
 }
 
 // lockState locks and reads the state, for an apply or for settle undo. A pause (settle pause) blocks only an apply.
-func lockState(ctx context.Context, j *Request, l *scope.Project, store journal.Store, isApply bool) (*runState, *exit.Refusal) {
+func (r *run) lockState(ctx context.Context, store journal.Store, isApply bool) (*runState, *exit.Refusal) {
+	j, l := r.Request, r.l
 	me := j.newLockHolder(ctx, l)
 	me.IsPartial = me.IsPartial || !isApply
 	locked, err := store.Lock(ctx, j.LockTimeout, me)
-	switch {
-	case errors.As(err, new(*journal.Held)): // err names the other process, but not the manifest
+	switch held, isHeld := errors.AsType[*journal.Held](err); {
+	case isHeld: // err names the other process, but not the manifest
 		reportOwed(store, l)
-		advice := state.SuggestLockTimeout(j.LockTimeout) + adviseUnchanged(l.Whole, err)
+		advice := r.adviseOnLock(&held.Holder)
 		return nil, exit.Refuse(exit.Later, "%s: %w%s", l.Report.Manifest, err, advice).See("state-reference#one-apply-at-a-time")
 	case ctx.Err() != nil && err != nil: // a signal or --run-timeout ended the wait
 		return nil, &exit.Refusal{Code: exit.Later, Err: err}
@@ -195,6 +202,9 @@ func (j *Request) RecordLateError(ctx context.Context, l *scope.Project, e exit.
 // owed returns the refreshes that are currently pending. If the run writes no state, refreshes requested by --refresh are
 // left out, because they cannot remain pending.
 func (m *runState) owed() []model.OwedRefresh {
+	if m.isUnlocked && m.isBusy { // the holder of the lock is still working on them
+		return nil
+	}
 	if m.locked == nil {
 		return m.Owed[:len(m.Owed)-m.manualRefreshes] // --refresh appends at the end
 	}
@@ -203,6 +213,9 @@ func (m *runState) owed() []model.OwedRefresh {
 
 // replay returns the current state from the journal, or an empty state if the run writes no journal.
 func (m *runState) replay() model.Memory {
+	if m.isUnlocked {
+		return m.Memory
+	}
 	if m.locked == nil {
 		return model.Replay(nil)
 	}

@@ -2,16 +2,33 @@ package run
 
 import (
 	"context"
+	"slices"
 
 	"github.com/settle-cm/settle/cmd/internal/run/schedule"
 	"github.com/settle-cm/settle/cmd/internal/run/task"
 )
 
+// noteSelection adds the notes about the named commands and groups. A task prints them at once, also under --quiet.
+func (r *run) noteSelection() {
+	if len(r.Selection.Only) == 0 {
+		return
+	}
+	for _, note := range r.Task.ListNotes(r.l, r.Terminal != nil) {
+		if slices.Contains(r.l.Report.Warnings, note) {
+			continue
+		}
+		r.l.Report.Warnings = append(r.l.Report.Warnings, note)
+		if r.Task != nil {
+			r.show.Insist(note)
+		}
+	}
+}
+
 // takeTurns walks the turns of settle task, until one does not succeed. Afterwards r.results and r.last describe all turns.
 func (r *run) takeTurns(ctx context.Context) {
 	r.turns = task.NewTurns(r.Task, r.scope)
 	for i := range r.Task.Turns {
-		if i > 0 {
+		if i > 0 && r.state.locked != nil {
 			r.state.Memory = r.state.replay()
 		}
 		r.done = r.turns.Begin(ctx, i)
@@ -30,9 +47,7 @@ func (r *run) takeTurn(ctx context.Context) bool {
 	if !r.turns.End(r.results) || r.err != nil || ctx.Err() != nil {
 		return false
 	}
-	if r.AfterLock == nil {
-		r.show.Explain(r.turns.ExplainIdle(r.results))
-	}
+	r.show.Explain(r.turns.ExplainIdle(r.results))
 	return true
 }
 

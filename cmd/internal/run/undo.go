@@ -170,7 +170,7 @@ func (r *run) openRecord(ctx context.Context, q *UndoRequest) (*undo.Record, *ex
 		}
 		r.state, l.Report.State.Found = &runState{Journal: engine.NoJournal{}, Memory: snap.Memory()}, snap.Found
 	} else {
-		r.state, refused = lockState(ctx, r.Request, l, store, false)
+		r.state, refused = r.lockState(ctx, store, false)
 	}
 	if refused != nil {
 		return nil, refused

@@ -15,9 +15,10 @@ import (
 
 // taskProject is a script that writes a project with a refresh, a cleanup and a deployment with a check. After its effect,
 // a command fails if the file ../fail-NAME exists, and kills settle if ../kill-NAME exists. $BUILD is the value of
-// `on_request` for the deployment.
+// `on_request` for the deployment. The command commit calls settle task inside the pair.
 const taskProject = `git init -q; echo 0 | tee conf >schema; echo good-0 | tee app >../live; : >../log
 echo 'if [ -e ../kill-$name ]; then kill -9 $PPID $$; fi; test ! -e ../fail-$name' >end
+echo 'settle task test:unit; settle task --force deploy; test $? = 75 || touch ../nested' >hook
 cat >settle.yaml <<END
 edition: 3
 defaults:
@@ -38,12 +39,16 @@ resources:
           inputs: app
           on_request: $BUILD
       - all: {command: [], require: [exec#lint, exec#reload, exec#migrate]}
+      - test:unit: {command: name=unit; . ./end, concurrent: true, on_request: true}
+      - test:live: {command: name=live; . ./end, concurrent: true, on_request: true, require: exec#config}
+      - commit: {command: sh hook; name=commit; . ./end, undo: skip, on_request: true, require: exec#down}
+      - ship: {steps: [config, reload, migrate, deploy, "test:*"]}
 END
 git add -A; ` + commitAll
 
 // TestTasksLoseNothing mixes settle task and settle apply with edits, failures and kills. A refresh or a cleanup must be
 // done or owed after each call. A release that breaks a working site must be rolled back by the next run that checks it, and
-// must not be deployed again.
+// must not be deployed again. The calls include steps, concurrent commands and nested calls, and a nested call must never deploy.
 func TestTasksLoseNothing(t *testing.T) {
 	if _, err := exec.LookPath("git"); err != nil {
 		t.Skip(err)
@@ -56,12 +61,12 @@ func TestTasksLoseNothing(t *testing.T) {
 			h.dir = filepath.Join(h.dir, "site")
 			h.mustRun(taskProject)
 			h.mustRun("settle task all deploy")
-			for step := range tier.Choose(10, 40) {
+			for step := range tier.Choose(14, 50) {
 				h.editTaskProject(step + 1)
 				h.callWithFault()
 			}
 			h.mustRun("echo good-last >app; " + commitAll + "; settle task all deploy; settle apply")
-			h.mustRun("cmp conf ../loaded; cmp app ../live; test ! -e ../maintenance; test ! -e ../unprotected")
+			h.mustRun("cmp conf ../loaded; cmp app ../live; test ! -e ../maintenance; test ! -e ../unprotected; test ! -e ../nested")
 		})
 	}
 }
@@ -77,9 +82,9 @@ func (h *buildHistory) editTaskProject(n int) {
 func (h *buildHistory) callWithFault() {
 	call := h.choose("apply", "task", "task", "task")
 	for n := h.random.IntN(3); call != "apply" && n >= 0; n-- {
-		call += " " + h.choose("lint", "config", "reload", "migrate", "deploy", "deploy", "all")
+		call += " " + h.choose("lint", "config", "reload", "migrate", "deploy", "deploy", "all", "ship", "ship", "test:live", "commit")
 	}
-	fault := h.choose("none", "fail", "kill") + "-" + h.choose("lint", "config", "reload", "down", "migrate", "up", "deploy")
+	fault := h.choose("none", "fail", "kill") + "-" + h.choose("lint", "config", "reload", "down", "migrate", "up", "deploy", "unit", "live", "commit")
 	h.mustRun(fmt.Sprintf("touch ../%[1]s; settle %[2]s >../out 2>&1 || test $? = 1 -o $? = 137; rm ../%[1]s; cat ../out", fault, call))
 	h.mustRun("! grep -q '1 check failed' ../out || grep -q good ../live")
 	h.mustRun(`settle owed >../owed

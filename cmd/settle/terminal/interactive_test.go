@@ -281,7 +281,7 @@ func TestAdviceForACommandThatNeedsTheTerminal(t *testing.T) {
 
 func TestRefusalNamesTheInteractiveLockHolder(t *testing.T) {
 	d := startDesk(t, `
-- shell: {command: 'until settle apply 2>&1 | grep "a migration or deployment must not"; do sleep 0.02; done', interactive: true}`)
+- shell: {command: 'until SETTLE_RUN_ID= settle apply 2>&1 | grep "a migration or deployment must not"; do sleep 0.02; done', interactive: true}`)
 	d.runs("settle apply")
-	d.sees("exec#shell is interactive: a server or shell that changes nothing may have unchanged: true", "exit=0")
+	d.sees("if exec#shell is a server or a test, give it concurrent: true", "exit=0")
 }

@@ -48,13 +48,13 @@ var taskRunnerHints = map[string]string{
 
 const (
 	listTasksHint = "settle task without a name lists the commands"
-	planTaskHint  = "to see what would run, use settle plan --only NAME"
+	planTaskHint  = "to see what would run, use --dry-run"
 )
 
 // taskHints has the suggestions of settle task for flags of task runners.
 var taskHints = map[string]string{
 	"--list": listTasksHint, "-l": listTasksHint,
-	"--dry-run": planTaskHint, "--dry": planTaskHint, "-n": planTaskHint,
+	"--dry": planTaskHint, "-n": planTaskHint,
 	"--watch": taskRunnerHints["--watch"],
 }
 

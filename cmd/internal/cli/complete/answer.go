@@ -79,6 +79,8 @@ func (c *Completer) answerOperand(at, whole *CommandLine, text string) Answer {
 	n := len(at.operands)
 	all := at.node.Positional
 	switch {
+	case at.ended && at.node.Name == "task": // the arguments of a command
+		return Answer{Kind: KindFiles}
 	case n < len(all):
 	case len(all) > 0 && all[len(all)-1].IsCumulative():
 		n = len(all) - 1

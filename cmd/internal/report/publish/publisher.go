@@ -50,6 +50,9 @@ type Options struct {
 	// IsUnselected reports whether a warning of settle task is about a resource that does not run. It may be nil.
 	IsUnselected func(model.Problem) bool
 
+	// IsSummedUp reports whether the error of a task replaces the row and the details of a failed command. It may be nil.
+	IsSummedUp func(*model.ResourceReport) bool
+
 	Masks          *redact.Set // the values that commands have masked; may be nil
 	EnvironSecrets *redact.Set // hidden everywhere but in the JSON on standard output; may be nil
 }
@@ -207,10 +210,10 @@ func (p *Publisher) finished(n int, result *model.Result) {
 	if result.IsAmended {
 		return
 	}
-	if !isInLog {
+	if !isInLog && !p.isSummedUp(shown) {
 		p.printProgress(shown)
 	}
-	if p.text != nil {
+	if p.text != nil && !p.isSummedUp(shown) {
 		p.text.Add(n, shown)
 		p.print(p.pipeline.EscapeText(p.text.Take()))
 	}
@@ -306,6 +309,10 @@ func (p *Publisher) End(redactDeclared func(string) string) {
 }
 
 func (p *Publisher) printText(r model.Report) {
+	if p.hasOnlySummedUp(&r) {
+		p.printNotes(r)
+		return
+	}
 	var body []byte
 	if p.text != nil {
 		p.text.End(&r)

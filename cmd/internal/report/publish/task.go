@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/settle-cm/settle/cmd/internal/redact"
+	"github.com/settle-cm/settle/cmd/internal/report/render"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -63,4 +64,35 @@ func (p *Publisher) omitUnselected(warnings []model.Problem) []model.Problem {
 		return warnings
 	}
 	return slices.DeleteFunc(slices.Clone(warnings), func(w model.Problem) bool { return !w.IsAlert && p.IsUnselected(w) })
+}
+
+// isSummedUp is Options.IsSummedUp. A job log and --verbose keep all details.
+func (p *Publisher) isSummedUp(row *model.ResourceReport) bool {
+	return p.IsSummedUp != nil && p.isTerseTask() && p.IsSummedUp(row)
+}
+
+// hasOnlySummedUp reports whether the error of r says all that has gone wrong.
+func (p *Publisher) hasOnlySummedUp(r *model.Report) (has bool) {
+	for n := range r.Resources {
+		switch row := &r.Resources[n]; {
+		case p.isSummedUp(row):
+			has = true
+		case row.Status == model.Failed:
+			return false
+		}
+	}
+	return has
+}
+
+// PrintNotes prints the warnings and notes that the report has so far. settle task calls it before the commands that may run for
+// hours.
+func (p Progress) PrintNotes() {
+	p.printNotes(p.EnvironSecrets.RedactReport(p.run.Report.Redacted(p.redact)))
+}
+
+func (p *Publisher) printNotes(r model.Report) {
+	r.Warnings = p.omitUnselected(r.Warnings)
+	if text := render.Notes(&r, p.textOptions()); len(text) > 0 {
+		p.print(p.pipeline.EscapeText(text))
+	}
 }

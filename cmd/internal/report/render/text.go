@@ -65,6 +65,11 @@ func (t *textReport) title(r *model.Report) {
 func (t *textReport) runWarnings(r *model.Report) {
 	run, _ := splitWarnings(r)
 	t.warnings(r, run[t.warned:])
+	for _, w := range run[t.warned:] {
+		if t.Printed != nil && !t.Quiet && r.IsTask { // so that Notes does not repeat it
+			t.Printed[w.String()] = true
+		}
+	}
 	t.warned = len(run)
 }
 

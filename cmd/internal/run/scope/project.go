@@ -27,6 +27,7 @@ type Project struct {
 	Store      journal.Store       // set when the state is opened
 	Facts      declaredfacts.Facts // includes the facts that were read since the latest load
 	InputFiles *inputs.Memory      // the input files of the manifest's commands
+	Arguments  map[string][]string // the words after -- of settle task, by the id of the command; a load reads them
 	Forced     []string            // ids of the commands that settle task --force runs in the current turn
 
 	// ShowsListed makes the resource types use UnlistedRedactor, so that their diffs equal those of a saved plan without

@@ -67,6 +67,7 @@ func (p *Project) bindManifest(w resources.World, guest project.Guest) resources
 	if w.ForbidsCopies == nil {
 		w.ForbidsCopies = func() bool { return p.Whole != nil && p.Whole.DeclaresUndo && p.Whole.Undo == model.UndoNever }
 	}
+	w.ListArguments = func(id string) []string { return p.Arguments[id] }
 	w.HasAccess = func() bool { return p.Whole != nil && p.Whole.Access != nil }
 	w.HandOver = func(ctx context.Context, isPreview bool) (isMeant, hasWorked bool) {
 		if p.HandOver == nil {

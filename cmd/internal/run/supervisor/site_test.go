@@ -175,6 +175,7 @@ func (silence) Times() []model.Times                                  { return n
 func (silence) Await(string) func()                                   { return func() {} }
 func (silence) Inform(string)                                         {}
 func (silence) Explain(string)                                        {}
+func (silence) PrintNotes()                                           {}
 func (silence) Insist(model.Problem)                                  {}
 
 // login stands in for ssh. It succeeds while the file keys has the key of ann, or the one that conf names.

@@ -14,28 +14,29 @@ import (
 
 // Call is the part of a run.Request that only settle task has.
 type Call struct {
-	Turns [][]string // the ids of the named commands of each turn
+	Turns [][]string // the ids of the named commands of each turn; the matches of a pattern under `steps` share a turn
 	Force bool
 
 	PassesStdin bool // the named commands inherit settle's standard input
 	IsRaw       bool // --raw
+	HasParallel bool // --parallel is given
+	HasTerminal bool // interactive commands get settle's terminal
+
+	// The run sets these; see lock.go.
+	IsUnlocked bool   // the call goes on without the lock
+	Server     string // the id of the server, once its turn has begun
+	Blocker    string // the id of a resource for which the call needs the lock, or ""
 
 	// HasDamagedOutput reports whether settle has altered the binary output of a command. No further name runs then,
 	// because it might delete what the output was meant to save. It may be nil.
 	HasDamagedOutput func() bool
 
+	typed []string        // the ids on the command line
 	named map[string]bool // see IsNamed
 }
 
-// New returns the Call for the commands of m with these ids.
-func New(m *model.Manifest, ids []string, force bool) *Call {
-	c := &Call{Force: force, named: map[string]bool{}}
-	for _, id := range ids {
-		c.Turns = append(c.Turns, []string{id})
-	}
-	c.addNamed(listMembers(m, ids))
-	return c
-}
+// New returns the Call for the commands with these ids. Call ExpandSteps before the run.
+func New(ids []string, force bool) *Call { return &Call{typed: ids, Force: force} }
 
 // IsNamed reports whether a command is named, or a member of a named group. A fact under `for_each` can add members during
 // the run.

@@ -2,6 +2,7 @@ package task
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/settle-cm/settle/model"
 )
@@ -12,7 +13,10 @@ func mergeTurns(earlier, latest model.Result) model.Result {
 	switch {
 	case earlier.Status == model.NotReached:
 		return latest
-	case earlier.Acted && !latest.Acted && latest.Status != model.Failed, latest.Status == model.NotReached:
+	case earlier.Status.IsDue() && latest.Status.IsDue():
+		merged = earlier
+		merged.Reason += "; then " + strings.ReplaceAll(latest.Status.String(), "_", " ") + " again: " + latest.Reason
+	case hasRun(&earlier) && !latest.Acted && latest.Status != model.Failed, latest.Status == model.NotReached:
 		merged = earlier
 	case earlier.Status == model.Changed && latest.Status == model.Stable:
 		merged.Status = model.Changed
@@ -30,6 +34,9 @@ func joinDistinct(a, b []string) []string {
 
 // ExplainIdle returns why no command of the finished turn's name has run, or "".
 func (s *Turns) ExplainIdle(results []model.Result) string {
+	if s.HasTail() && s.beforeTail == nil {
+		return ""
+	}
 	var named *model.Resource
 	reason, mayForce := "", false
 	for n := range s.Manifest.Resources {
@@ -40,7 +47,7 @@ func (s *Turns) ExplainIdle(results []model.Result) string {
 		if !s.isMember(o.ID) || command.Footprint.IsGroup {
 			continue
 		}
-		if o.Acted {
+		if hasRun(o) {
 			return ""
 		}
 		mayForce = mayForce || !s.call.Force && isForceable(command, o)
@@ -48,13 +55,20 @@ func (s *Turns) ExplainIdle(results []model.Result) string {
 	if named == nil { // a fact has replaced it by several commands
 		return ""
 	}
-	if named.Footprint.IsGroup && named.Off == "" {
+	subject := named.Name
+	switch {
+	case len(s.names) > 1:
+		subject, reason = strings.ReplaceAll(model.ListPaths(s.names), "exec#", ""), "none of them is due"
+	case named.Footprint.IsGroup && named.Off == "":
 		reason = "no command of the group is due"
 	}
 	if mayForce && named.Off == "" {
 		reason += "; --force runs it"
 	}
-	return named.Name + " did not run: " + reason
+	if s.run.IsPlan {
+		return subject + " would not run: " + reason
+	}
+	return subject + " did not run: " + reason
 }
 
 // isForceable reports whether only `inputs`, `creates` or `refreshonly` has kept a command from running.

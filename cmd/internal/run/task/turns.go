@@ -4,6 +4,7 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"sync"
 
 	"github.com/settle-cm/settle/cmd/internal/run/scope"
 	"github.com/settle-cm/settle/model"
@@ -17,6 +18,11 @@ type Turns struct {
 	names    []string        // the ids of the named commands
 	members  []string        // see listMembers
 	isLast   bool
+
+	latest     []model.Result          // of the turn that has ended last
+	pending    string                  // in a plan: the id of the last resource that an earlier turn would change
+	tail       sync.Map                // the ids of the commands that start after the lock; see lock.go
+	beforeTail map[string]model.Result // nil until the tail starts; then the results of the rest of its turn
 
 	call      *Call
 	run       *scope.Run
@@ -62,6 +68,9 @@ func (s *Turns) Reselect(previous *model.Manifest) {
 func (s *Turns) use(m *model.Manifest) {
 	s.Manifest, s.members = m, listMembers(m, s.names)
 	s.call.addNamed(s.members)
+	if named := find(m, s.names[0]); named != nil && s.isLast && s.call.IsServer(named) {
+		s.call.Server = named.ID()
+	}
 	if s.call.Force {
 		s.run.Project.Forced = s.members
 	}
@@ -70,23 +79,33 @@ func (s *Turns) use(m *model.Manifest) {
 // isMember reports whether the turn names a resource, directly or through a group.
 func (s *Turns) isMember(id string) bool { return slices.Contains(s.members, id) }
 
-// IsLastName reports whether id is the only name of the last turn, and that turn has begun.
-func (s *Turns) IsLastName(id string) bool { return s.isLast && slices.Equal(s.names, []string{id}) }
-
 // HasActed reports whether a resource has acted in a finished turn.
 func (s *Turns) HasActed(id string) bool { return s.results[id].Acted }
 
-// Wrap returns act with the rules of a turn.
-func (s *Turns) Wrap(act engine.Act) engine.Act { return s.passStdin(s.skipRepeats(act)) }
+// Wrap returns act with the rules of a turn. firstTag is engine.Options.TagOffset.
+func (s *Turns) Wrap(act engine.Act, firstTag int) engine.Act {
+	act = s.doubtAfterEarlierTurns(s.skipRepeats(act))
+	act = s.passStdin(s.oweForced(act))
+	return s.leaveTail(s.startOnlyFree(act, firstTag))
+}
 
 // End stores the results of the turn, and reports whether they allow the next turn.
 func (s *Turns) End(results []model.Result) bool {
+	s.latest = results
 	readings := maps.Clone(s.run.Project.Facts.Readings)
 	for _, o := range results {
-		if o.Acted {
+		if _, isStored := s.beforeTail[o.ID]; isStored {
+			continue
+		}
+		if hasRun(&o) {
 			s.ranWith[o.ID] = readings
 		}
 		s.results[o.ID] = mergeTurns(s.results[o.ID], o)
+	}
+	for _, n := range s.Manifest.Order {
+		if results[n].Pending {
+			s.pending = results[n].ID
+		}
 	}
 	return s.call.MayGoOn() && !slices.ContainsFunc(results, func(o model.Result) bool { return o.Blocks() })
 }
@@ -104,9 +123,9 @@ func (s *Turns) Finish() map[string]model.Result {
 }
 
 // skipIfDisabled returns results for the dependencies of a named command whose condition is false, so that they do not run.
-// For any other command it returns nil.
+// A group with `steps` gets a turn only if it has nothing to run, so it counts too. For any other command it returns nil.
 func skipIfDisabled(m *model.Manifest, name string) map[string]model.Result {
-	if !slices.ContainsFunc(m.Resources, func(r model.Resource) bool { return r.ID() == name && r.IsDisabled() }) {
+	if r := find(m, name); r == nil || !r.IsDisabled() && r.Footprint.Steps == nil {
 		return nil
 	}
 	done := map[string]model.Result{}
@@ -131,9 +150,14 @@ func (s *Turns) skipRepeats(act engine.Act) engine.Act {
 	}
 	return func(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {
 		isPlain := t.Resource.Spec.About().Unconditional && !isInPair[t.ID] && t.Ask.Refresh != model.Yes
-		hasRun := s.results[t.ID].Acted && !s.usesChangedFact(t.ID)
-		if isPlain && hasRun && !s.isMember(t.ID) {
-			return model.Result{ID: t.ID, Status: model.Stable, Reason: "it has run for an earlier name"}, nil
+		earlier := s.results[t.ID]
+		isRepeat := hasRun(&earlier) && !s.usesChangedFact(t.ID)
+		if isPlain && isRepeat && !s.isMember(t.ID) {
+			o := model.Result{ID: t.ID, Status: model.Stable, Reason: "it has run for an earlier name"}
+			if s.run.IsPlan { // in an apply, the journal has the refreshes
+				o.Refreshes = earlier.Refreshes
+			}
+			return o, nil
 		}
 		return act(ctx, t)
 	}

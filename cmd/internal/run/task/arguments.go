@@ -1,0 +1,81 @@
+package task
+
+import (
+	"context"
+	"os"
+	"path/filepath"
+
+	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/run/scope"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/shelltext"
+)
+
+// PassWords gives the words after -- to the named command, and loads p again with them. The words force that command,
+// because it may read other files than its `inputs`.
+func (c *Call) PassWords(ctx context.Context, p *scope.Project, words []string) *exit.Refusal {
+	if len(words) == 0 {
+		return nil
+	}
+	if len(c.typed) != 1 {
+		return exit.Refuse(exit.Usage, "the words after -- are for one command, so give exactly one name before --")
+	}
+	r := find(p.Whole, c.typed[0])
+	switch {
+	case r.Footprint.IsGroup:
+		return exit.Refuse(exit.Usage, "%s is a group, which takes no arguments: name one of its commands", r.Name)
+	case !r.Footprint.TakesArguments:
+		return exit.Refuse(exit.Usage, "%s takes no arguments: give it arguments: [] in the manifest, "+
+			"or pass a value with --var NAME=VALUE", r.Name)
+	case r.Pair != nil || r.Subscribes():
+		return exit.Refuse(exit.Usage, "%s takes no words after --, because that run would count as its refresh or cleanup", r.Name)
+	}
+	p.Arguments, c.Force = map[string][]string{r.ID(): words}, true
+	p.Reload(ctx)
+	return nil
+}
+
+// AdmitWords refuses words for a command that is owed a refresh, because any success would clear that refresh.
+func AdmitWords(p *scope.Project, memory *model.Memory) *exit.Refusal {
+	for id := range p.Arguments {
+		if r := find(p.Whole, id); r != nil && len(memory.OwedTo(r)) > 0 {
+			return exit.Refuse(exit.Usage, "%s is owed a refresh: run it without words after -- first", r.Name)
+		}
+	}
+	return nil
+}
+
+// notePaths returns a note if a word names a file in the user's directory, and the command runs in another directory.
+func notePaths(p *scope.Project) (notes []model.Problem) {
+	for id, words := range p.Arguments {
+		r := find(p.Whole, id)
+		if r == nil || r.Spec.About().Cwd == "" {
+			continue
+		}
+		dir := r.Spec.About().Cwd
+		for _, word := range words {
+			if path := respell(word, dir); path != "" {
+				message := "it runs in " + dir + ", where " + shelltext.Quote(word) + " is another path"
+				return append(notes, newNote(r, message, "for the path in this directory, write "+shelltext.Quote(path)))
+			}
+		}
+	}
+	return nil
+}
+
+// respell returns word as a path relative to dir. It returns "" unless word is an existing path that means another file in dir.
+func respell(word, dir string) string {
+	meant, err := os.Stat(word)
+	if err != nil || filepath.IsAbs(word) {
+		return ""
+	}
+	if got, err := os.Stat(filepath.Join(dir, word)); err == nil && os.SameFile(meant, got) {
+		return ""
+	}
+	path, _ := filepath.Abs(word) // Stat has found the working directory
+	path, _ = filepath.Rel(dir, path)
+	if word[0] == '.' && filepath.IsLocal(path) {
+		return "./" + path // go test takes a path without the dot for an import path
+	}
+	return path
+}

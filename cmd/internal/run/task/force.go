@@ -1,0 +1,30 @@
+package task
+
+import (
+	"context"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/engine"
+)
+
+// oweForced wraps act so that a forced `refreshonly` command is owed a refresh until it succeeds. Nothing else would make an
+// apply retry it. The record follows the check, because a refresh would override the guards.
+func (s *Turns) oweForced(act engine.Act) engine.Act {
+	if !s.call.Force || s.run.Journal == nil {
+		return act
+	}
+	return func(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {
+		o, rest := act(ctx, t)
+		isForced := t.Resource.Footprint.IsRefreshOnly && t.Ask.Refresh != model.Yes && s.isMember(t.ID)
+		if rest == nil || !isForced {
+			return o, rest
+		}
+		return o, func(ctx context.Context, stage model.Stage) model.Result {
+			owed := model.Record{Kind: model.RecordOwed, ID: t.ID, By: model.ByHand, Run: s.run.Report().Run}
+			if err := s.run.Journal.Append([]model.Record{owed}, true); err != nil {
+				return model.Result{ID: t.ID, Status: model.NotReached, Stop: err}
+			}
+			return rest(ctx, stage)
+		}
+	}
+}

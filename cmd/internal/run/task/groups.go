@@ -1,0 +1,205 @@
+package task
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/run/scope"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/resources/exec"
+)
+
+// A group with `require` sets no order, and its patterns request nothing. This file finds the groups whose authors probably
+// expect otherwise. Its methods also serve a run with --only, for which the Call is nil.
+
+// AdmitGroups refuses a group that the run would report as a success without running what it names.
+func (c *Call) AdmitGroups(p *scope.Project) *exit.Refusal {
+	selected := p.Manifest.ListIDs()
+	for _, group := range listSelectedGroups(p, selected) {
+		if group.Footprint.Steps != nil {
+			if refused := c.admitSteps(group); refused != nil {
+				return refused
+			}
+			continue
+		}
+		leftOut, isEmpty := listLeftOut(p.Whole, group, selected)
+		if leftOut != nil && isEmpty && c.namesNonEmpty(group) {
+			return exit.Refuse(exit.Invalid, "%s: %s would run nothing, because %s: %s",
+				group.Pos, group.Name, describeLeftOut(leftOut), adviseOnPattern)
+		}
+	}
+	return nil
+}
+
+// namesNonEmpty reports whether the call names a group that has no correct reason to be empty.
+func (c *Call) namesNonEmpty(group *model.Resource) bool {
+	return c != nil && c.IsNamed(group.ID()) && !group.Footprint.MayBeEmpty
+}
+
+// ListNotes returns the notes that have to precede the first command.
+func (c *Call) ListNotes(p *scope.Project, hasTerminal bool) []model.Problem {
+	notes, selected := notePaths(p), p.Manifest.ListIDs()
+	groups := listSelectedGroups(p, selected)
+	for _, group := range groups {
+		if leftOut, _ := listLeftOut(p.Whole, group, selected); leftOut != nil && group.Footprint.Steps == nil {
+			notes = append(notes, newNote(group, describeLeftOut(leftOut), adviseOnPattern))
+		}
+	}
+	hasOrders := slices.ContainsFunc(p.Manifest.Resources, func(r model.Resource) bool { return r.Precedes != nil })
+	if c == nil {
+		return slices.Concat(notes, noteOvertaken(p.Manifest), noteListedOrders(p.Manifest))
+	}
+	for _, names := range c.Turns {
+		if groups == nil && !hasOrders && len(names) == 1 {
+			continue // selecting each of many names takes long
+		}
+		m := model.Selection{Only: names}.Select(p.Whole)
+		notes = slices.Concat(notes, noteOvertaken(m), noteListedOrders(m))
+		if hasTerminal {
+			notes = append(notes, noteWaitingServers(m, listMembers(m, names))...)
+		}
+	}
+	return notes
+}
+
+func newNote(r *model.Resource, message, suggestion string) model.Problem {
+	return model.Problem{Pos: r.Pos, ID: r.ID(), Note: true, Advice: model.Advice{Message: message, Suggestion: suggestion}}
+}
+
+// listSelectedGroups returns the enabled groups that are selected, with their dependencies in the whole manifest.
+func listSelectedGroups(p *scope.Project, selected map[string]bool) (groups []*model.Resource) {
+	for n := range p.Whole.Resources {
+		if r := &p.Whole.Resources[n]; r.Footprint.IsGroup && !r.IsDisabled() && selected[r.ID()] {
+			groups = append(groups, r)
+		}
+	}
+	return groups
+}
+
+const adviseOnPattern = "write the group with steps, whose patterns select such commands, or list the exact names"
+
+func describeLeftOut(ids []string) string {
+	return "a pattern under require leaves out the commands on request: " + model.ListPaths(ids)
+}
+
+// listLeftOut returns the commands on request that only a pattern of the group matches. isEmpty reports whether the group has no
+// selected member.
+func listLeftOut(whole *model.Manifest, group *model.Resource, selected map[string]bool) (ids []string, isEmpty bool) {
+	isEmpty = true
+	for _, e := range group.Upstream {
+		switch r := &whole.Resources[e.On]; {
+		case r.IsDisabled():
+		case selected[r.ID()]:
+			isEmpty = false
+		case r.OnRequest:
+			ids = append(ids, r.ID())
+		}
+	}
+	return ids, isEmpty
+}
+
+// noteOvertaken returns a note for each command on request whose `before` names a resource with a dependency that runs first.
+// m is the selection of one walk.
+func noteOvertaken(m *model.Manifest) (notes []model.Problem) {
+	for at, first := range m.Order {
+		r := &m.Resources[first]
+		for later := 0; r.Precedes != nil && later < len(m.Resources); later++ {
+			if !slices.Contains(r.Precedes, m.Resources[later].ID()) {
+				continue
+			}
+			isOwn, isNeeded := markUpstream(m, first), markUpstream(m, later)
+			overtakes := func(n int) bool { return isNeeded[n] && !isOwn[n] && isCommand(&m.Resources[n]) }
+			if i := slices.IndexFunc(m.Order[:at], overtakes); i >= 0 {
+				id := m.Resources[m.Order[i]].ID()
+				notes = append(notes, newNote(r, id+" runs first, because before does not order the dependencies of "+m.Resources[later].ID(),
+					"write the group with steps, or list "+id+" under before or require"))
+			}
+		}
+	}
+	return notes
+}
+
+// noteListedOrders returns a note for each group in which a member on request runs against the order under `require`, although
+// no dependency demands that. Concurrent members have no order.
+func noteListedOrders(m *model.Manifest) (notes []model.Problem) {
+	position := make([]int, len(m.Resources))
+	for at, n := range m.Order {
+		position[n] = at
+	}
+	for n := range m.Resources {
+		group := &m.Resources[n]
+		if !group.Footprint.IsGroup || group.Footprint.Steps != nil || group.Off != "" {
+			continue
+		}
+		if listed, ahead := findSwapped(m, group, position); listed != nil {
+			notes = append(notes, newNote(group, ahead.ID()+" runs before "+listed.ID()+", because require sets no order",
+				"write steps for the listed order, or list "+ahead.ID()+" first"))
+		}
+	}
+	return notes
+}
+
+// findSwapped returns two members of a group: ahead runs before listed, although `require` has listed first.
+func findSwapped(m *model.Manifest, group *model.Resource, position []int) (listed, ahead *model.Resource) {
+	var members []int
+	for _, e := range group.Upstream {
+		if r := &m.Resources[e.On]; e.By == model.ByRequire && r.Off == "" && !r.Footprint.IsConcurrent {
+			members = append(members, e.On)
+		}
+	}
+	for i, a := range members {
+		var isNeeded []bool
+		for _, b := range members[i+1:] {
+			if position[a] < position[b] || !m.Resources[a].OnRequest && !m.Resources[b].OnRequest {
+				continue
+			}
+			if isNeeded == nil {
+				isNeeded = markUpstream(m, members[:i+1]...)
+			}
+			if !isNeeded[b] {
+				return &m.Resources[a], &m.Resources[b]
+			}
+		}
+	}
+	return nil, nil
+}
+
+// noteWaitingServers returns a note if a turn has several interactive servers, of which only the first would start.
+func noteWaitingServers(m *model.Manifest, members []string) []model.Problem {
+	var first *model.Resource
+	var waiting []string
+	for _, n := range m.Order {
+		r := &m.Resources[n]
+		switch {
+		case !exec.NeedsNoState(r.Spec) || r.Footprint.IsConcurrent || !slices.Contains(members, r.ID()):
+		case first == nil:
+			first = r
+		default:
+			waiting = append(waiting, r.ID())
+		}
+	}
+	if waiting == nil {
+		return nil
+	}
+	return []model.Problem{newNote(first, "it is interactive, so "+strings.Join(waiting, " and ")+" cannot start until it has ended",
+		"give servers concurrent: true to start them together, or list the commands one by one under steps")}
+}
+
+func isCommand(r *model.Resource) bool {
+	return r.Type == "exec" && !r.Footprint.IsGroup && r.Off == ""
+}
+
+// markUpstream marks the resources in from, and their direct and indirect dependencies, by index.
+func markUpstream(m *model.Manifest, from ...int) []bool {
+	marked := make([]bool, len(m.Resources))
+	for todo := slices.Clone(from); len(todo) > 0; todo = todo[1:] {
+		if n := todo[0]; !marked[n] {
+			marked[n] = true
+			for _, e := range m.Resources[n].Upstream {
+				todo = append(todo, e.On)
+			}
+		}
+	}
+	return marked
+}

@@ -1,0 +1,67 @@
+package task
+
+import (
+	"cmp"
+	"os"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/providers/journal"
+)
+
+// A call is nested if a command of another run has started it, as through a git hook.
+
+// maxNesting is the depth from which every command needs the lock, so that a command which calls itself ends with exit 75.
+const maxNesting = 8
+
+// listCallers returns the process tag of each command above this process.
+func listCallers() []string { return strings.Fields(os.Getenv("SETTLE_RUN_ID")) }
+
+// MayBeNested reports whether a command of any run has started this process.
+func MayBeNested() bool { return len(listCallers()) > 0 }
+
+func isNestedTooDeeply() bool { return len(listCallers()) >= maxNesting }
+
+// IsNestedIn reports whether a command of the holder's run has started this process. holder may be nil.
+func IsNestedIn(holder *journal.Holder) bool {
+	if holder == nil || holder.Run == "" {
+		return false
+	}
+	return slices.ContainsFunc(listCallers(), func(tag string) bool { return strings.HasPrefix(tag, holder.Run+"/") })
+}
+
+// AdviseNested returns the advice for a nested call that needs the lock of its caller. Waiting would not help. c is nil for
+// another command than settle task.
+func (c *Call) AdviseNested(holder *journal.Holder) string {
+	called := cmp.Or(strings.Join(holder.Running, " or "), "that run") + " has started this call"
+	switch {
+	case isNestedTooDeeply():
+		return called + ", and seems to call itself"
+	case c == nil || c.Blocker == "":
+		return called + ", so it can only be a settle task whose commands have concurrent: true"
+	case c.IsNamed(c.Blocker):
+		return called + ", so " + c.Blocker + " needs concurrent: true; if it has inputs, let the calling command require it instead"
+	}
+	return called + ", so its dependency " + c.Blocker + " needs concurrent: true, or has to be up to date; " +
+		"let the calling command require it"
+}
+
+// AdviseOnHolder returns how the manifest could let the running commands of another run release the lock, or "". m may be nil.
+func AdviseOnHolder(m *model.Manifest, holder *journal.Holder) string {
+	if m == nil {
+		return ""
+	}
+	for _, id := range holder.Running {
+		switch r := find(m, id); {
+		case r == nil || r.Pair != nil:
+		case r.Footprint.IsConcurrent:
+			return id + " is concurrent, but keeps the lock unless it is in the last name or step of settle task, " +
+				"and outside of a closes pair"
+		case holder.IsTask && r.Spec.About().Unconditional, r.Spec.About().Surroundings.IsInteractive:
+			return "if " + id + " is a server or a test, give it concurrent: true, so that settle task runs it without the lock; " +
+				"a migration or deployment must not have that key"
+		}
+	}
+	return ""
+}

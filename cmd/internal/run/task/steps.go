@@ -1,0 +1,70 @@
+package task
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/model"
+)
+
+// A group with `steps` is a saved command line. The group itself is never walked: a turn for each item replaces it.
+
+// ExpandSteps sets c.Turns, and returns the names of all turns. Call it after the early facts are read, which may turn a
+// group off, or add matches to a pattern.
+func (c *Call) ExpandSteps(m *model.Manifest) (names []string) {
+	c.Turns, c.named = nil, map[string]bool{}
+	for _, id := range c.typed {
+		c.Turns = append(c.Turns, listTurns(m, []string{id})...)
+	}
+	names = slices.Concat(c.Turns...)
+	c.addNamed(listMembers(m, names))
+	return names
+}
+
+// listTurns returns the turns of one item, which selects ids. The commands share a turn, and the groups with `steps` follow.
+// A pattern skips its disabled matches, unless it has no other match.
+func listTurns(m *model.Manifest, ids []string) (turns [][]string) {
+	var commands []string
+	for _, id := range ids {
+		switch r := find(m, id); {
+		case r != nil && r.IsDisabled():
+		case r == nil || !isExpandable(r):
+			commands = append(commands, id)
+		default:
+			for _, item := range r.Footprint.Steps {
+				turns = append(turns, listTurns(m, item)...)
+			}
+		}
+	}
+	switch {
+	case commands != nil:
+		return slices.Insert(turns, 0, commands)
+	case turns == nil: // this turn runs nothing, and says why
+		return [][]string{ids[:1]}
+	}
+	return turns
+}
+
+// isExpandable reports whether r is a group with `steps` whose items are all known.
+func isExpandable(r *model.Resource) bool { return r.Footprint.Steps != nil && !awaitsFact(r) }
+
+// awaitsFact reports whether the group, or the name of one of its items, depends on a fact that is not read.
+func awaitsFact(group *model.Resource) bool {
+	_, isWaiting := group.Spec.(*model.Waiting)
+	isUnnamed := func(id string) bool { return strings.Contains(id, "${") }
+	return isWaiting || slices.ContainsFunc(slices.Concat(group.Footprint.Steps...), isUnnamed)
+}
+
+// admitSteps refuses a selected group with `steps` that no turns have replaced. A walk would ignore the order of its items.
+func (c *Call) admitSteps(group *model.Resource) *exit.Refusal {
+	switch {
+	case c == nil:
+		return exit.Refuse(exit.Usage, "%s has steps, which only settle task runs: use settle task %[1]s, with --dry-run for a plan",
+			group.Name)
+	case awaitsFact(group) && c.IsNamed(group.ID()):
+		return exit.Refuse(exit.Invalid, "%s: the steps of %s depend on a fact that cannot be read before the run: "+
+			"run what the fact requires first, or move the condition to the commands", group.Pos, group.Name)
+	}
+	return nil
+}

@@ -1,0 +1,216 @@
+package run
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/mode"
+	"github.com/settle-cm/settle/cmd/internal/project/state"
+	"github.com/settle-cm/settle/cmd/internal/run/scope"
+	"github.com/settle-cm/settle/cmd/internal/run/task"
+	"github.com/settle-cm/settle/cmd/internal/run/undo"
+	"github.com/settle-cm/settle/cmd/internal/run/walk"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/engine"
+	"github.com/settle-cm/settle/providers/journal"
+	"github.com/settle-cm/settle/providers/proc"
+)
+
+// settle task holds the lock only for the commands that need it. If none of them is due, the call takes no lock, and writes
+// no state. Any other call finishes its run, releases the lock, and then starts the tail; see task/lock.go.
+
+// openUnlocked returns the state for a call that needs no lock, or nil.
+func (r *run) openUnlocked(ctx context.Context, store journal.Store) *runState {
+	if r.Task == nil || r.Mode != mode.Apply {
+		return nil
+	}
+	r.Task.Blocker = r.findNamedUnderLock()
+	if r.Task.Blocker != "" && (r.Task.Force || !task.MayBeNested()) {
+		return nil // most calls end here, and read the journal only once
+	}
+	snap, err := store.Read()
+	if err != nil || r.Task.Blocker != "" && !task.IsNestedIn(snap.Active) { // a git hook may name a command that is up to date
+		return nil
+	}
+	if r.Task.Blocker = ""; needsAttention(store, snap) {
+		return nil
+	}
+	memory := snap.Memory()
+	if r.Task.Blocker = r.findBlocker(ctx, store, &memory); r.Task.Blocker != "" {
+		return nil
+	}
+	r.l.Report.State.Found = snap.Found
+	m := r.dropState(memory)
+	m.isBusy = snap.Active != nil
+	return m
+}
+
+// findNamedUnderLock returns the id of a named command that needs the lock to run, or "".
+func (r *run) findNamedUnderLock() string {
+	for n := range r.l.Manifest.Resources {
+		c := &r.l.Manifest.Resources[n]
+		if r.Task.IsNamed(c.ID()) && !c.Footprint.IsGroup && !task.IsConcurrent(r.l.Whole, c) {
+			return c.ID()
+		}
+	}
+	return ""
+}
+
+// needsAttention reports whether a run under the lock would refuse the state, or would have to repair it first.
+func needsAttention(store journal.Store, snap *journal.Snapshot) bool {
+	pause, unread := store.Paused(time.Now())
+	if errors.Join(unread, store.FindUntrusted()) != nil || pause != nil || snap.Outdated != nil {
+		return true
+	}
+	open, _ := undo.Locate(store).FindOpen() // an unreadable record blocks no run
+	return open.Unfinished() != nil
+}
+
+// findBlocker returns the id of a selected resource for which the call needs the lock, or "". It runs the guards of all
+// resources other than the concurrent commands.
+func (r *run) findBlocker(ctx context.Context, store journal.Store, memory *model.Memory) string {
+	holds := undo.DecodeHolds(store.ReadHold())
+	for n := range r.l.Manifest.Resources {
+		c := &r.l.Manifest.Resources[n]
+		isBusy := slices.Contains(memory.Running, c.ID()) && !c.Footprint.IsConcurrent // its outputs may be half written
+		isHeld := slices.ContainsFunc(holds, func(h *undo.Hold) bool { return h.HasChange(c.ID()) })
+		isOwed := c.Pair != nil || len(memory.OwedTo(c)) > 0
+		if isBusy || isHeld || isOwed {
+			return c.ID()
+		}
+	}
+	preview := func(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {
+		if task.IsConcurrent(r.l.Whole, t.Resource) {
+			return model.Result{ID: t.ID, Status: model.Stable}, nil
+		}
+		return engine.Preview(ctx, t)
+	}
+	plan := &model.Plan{Manifest: r.l.Manifest, Memory: *memory}
+	results := walk.Predict(ctx, plan, engine.Options{Act: preview, FindStray: proc.FindStray})
+	for _, n := range r.l.Manifest.Order {
+		if results[n].Status != model.Stable {
+			_ = r.scope.LoadAgain(ctx) // types cache planned state; on error, the loaded manifest is kept
+			return results[n].ID
+		}
+	}
+	return ""
+}
+
+// dropState makes the rest of the call a run without state, which decides by memory.
+func (r *run) dropState(memory model.Memory) *runState {
+	m := &runState{Journal: engine.NoJournal{}, Memory: memory, isUnlocked: true, location: r.l.Report.State}
+	r.l.InputFiles.Load = r.l.Store.ReadInputs
+	r.l.Store, r.l.Report.State.Dir, r.Task.IsUnlocked = journal.Store{}, "", true
+	return m
+}
+
+// adviseOnLock returns the end of the refusal for a lock that holder has.
+func (r *run) adviseOnLock(holder *journal.Holder) string {
+	if task.IsNestedIn(holder) {
+		return "\n" + r.Task.AdviseNested(holder)
+	}
+	advice := state.SuggestLockTimeout(r.LockTimeout)
+	if more := task.AdviseOnHolder(r.l.Whole, holder); more != "" {
+		advice += "\n" + more
+	}
+	return advice
+}
+
+// omitTail removes the tail from the report for the history, because it has no result yet. It returns all rows. A command keeps its
+// row if it has run for an earlier name too.
+func (r *run) omitTail() (all []model.ResourceReport) {
+	report := &r.l.Report
+	if r.turns == nil || !r.turns.HasTail() {
+		return nil
+	}
+	all, times := report.Resources, report.Times
+	report.Resources, report.Times = nil, nil
+	for n := range all {
+		if !r.turns.IsInTail(all[n].ID) || r.turns.HasActed(all[n].ID) {
+			report.Resources, report.Times = append(report.Resources, all[n]), append(report.Times, times[n])
+		}
+	}
+	return all
+}
+
+// finishCall does the work of settle task that follows the run. rows is the result of omitTail.
+func (r *run) finishCall(ctx context.Context, rows []model.ResourceReport) {
+	if rows != nil {
+		r.runTail(ctx, rows)
+	}
+	if r.state.isUnlocked {
+		r.finishUnlocked()
+	}
+	if rows != nil || r.state.isUnlocked {
+		r.finishReport()
+	}
+}
+
+// runTail starts the tail if the run has succeeded, and adds it to the report. rows is the result of omitTail.
+func (r *run) runTail(ctx context.Context, rows []model.ResourceReport) {
+	report, stored := &r.l.Report, map[string]model.ResourceReport{}
+	for _, row := range report.Resources {
+		stored[row.ID] = row
+	}
+	mayStart := exit.Code(r.end) == exit.OK && r.Task.MayGoOn()
+	if mayStart {
+		r.show.PrintNotes()
+		r.state, r.scope.Recorder = r.dropState(r.state.replay()), nil
+		r.supervisor = r.newSupervisor()
+		r.err = r.supervisor.Start(ctx)
+		r.done = r.turns.BeginTail()
+		r.takeTurn(ctx)
+		r.collectTurns(ctx)
+		rows = r.show.ReportResources(r.results)
+	}
+	report.Resources, report.Times = slices.Clone(rows), r.show.Times()
+	for n := range report.Resources {
+		row := &report.Resources[n]
+		switch earlier, isStored := stored[row.ID]; {
+		case isStored && (!mayStart || !r.turns.IsInTail(row.ID)):
+			*row = earlier // the checks and the rollback may have added to it
+		case !mayStart:
+			row.Status, row.Reason = model.Skipped, "the run has not succeeded"
+		}
+	}
+	counted := model.Summarize(false, report.Resources, 0) // the owed refreshes are unchanged
+	report.Summary.Total, report.Summary.Count, report.Summary.Ignored = counted.Total, counted.Count, counted.Ignored
+	if mayStart {
+		r.reportStop(ctx)
+	}
+}
+
+// finishUnlocked completes the report of a call that has gone on without the lock. An interrupted command and the server get one
+// line, because Ctrl-C is the usual end of a server.
+func (r *run) finishUnlocked() {
+	report := &r.l.Report
+	report.State = r.state.location
+	var lines []string
+	for n := range report.Resources {
+		row := &report.Resources[n]
+		if !r.Task.IsSummedUp(row) || row.Ignored {
+			continue
+		}
+		lines = append(lines, row.ID+": "+row.Reason)
+		if row.ID == r.Task.Server && row.Exit != nil { // its own code decides, also after Ctrl-C; `returns` may lack 0
+			r.end.Cause, r.end.Refused = nil, exit.Refuse(max(*row.Exit, exit.Failed), "%s", lines[len(lines)-1])
+		}
+	}
+	if lines != nil && r.end.Refused == nil {
+		r.end.Refused = exit.Refuse(exit.Failed, "%s", strings.Join(lines, "; "))
+	}
+}
+
+// mayReadBeside reports whether a task reads its facts although holder has the lock. It may need them to find that it needs no
+// lock. A call that will wait for the lock must not read them, because they would be outdated.
+func (j *Request) mayReadBeside(l *scope.Project, holder *journal.Holder) bool {
+	if j.Task == nil || j.LockTimeout > 0 {
+		return false
+	}
+	mayNeedFacts := func(r model.Resource) bool { return r.Footprint.IsConcurrent || r.Footprint.Steps != nil }
+	return task.IsNestedIn(holder) || slices.ContainsFunc(l.Whole.Resources, mayNeedFacts)
+}
