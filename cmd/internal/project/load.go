@@ -350,6 +350,7 @@ func (l *Loaded) WithSecrets(secrets []string) *Loaded {
 	next := *l
 	next.Secrets = secrets
 	next.Redactor, _ = secret.New(secrets) // the load that found them has warned of short secrets
+	next.UnlistedRedactor = next.Redactor
 	return &next
 }
 
