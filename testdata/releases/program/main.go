@@ -77,14 +77,14 @@ func newTypes(memory *inputs.Memory) []model.Type {
 }
 
 // apply applies the manifest in dir, and returns the status of each resource.
-func apply(dir, run string, memory *inputs.Memory, j *journal) (statuses []model.Status, err error) {
+func apply(ctx context.Context, dir, run string, memory *inputs.Memory, j *journal) (statuses []model.Status, err error) {
 	m, problems, _ := manifests.Load(manifests.Source{Path: "settle.yaml", Dir: dir, Bytes: []byte(manifest)}, newTypes(memory))
 	if len(problems) > 0 {
 		return nil, problems
 	}
 	options := engine.Options{Act: engine.Apply, Journal: j, Now: time.Now, RemembersState: true}
 	plan := &model.Plan{Run: run, Manifest: m, Memory: model.Replay(slices.Clone(j.records))}
-	results, err := engine.Run(context.Background(), plan, options)
+	results, err := engine.Run(ctx, plan, options)
 	for i := range results {
 		statuses = append(statuses, results[i].Status)
 	}
@@ -97,13 +97,14 @@ func main() {
 	if err != nil {
 		log.Fatal(err)
 	}
+	ctx := context.Background() //nolint:forbidigo // this is a main function
 	memory, j := &inputs.Memory{}, &journal{}
 	for i, step := range steps {
 		script := model.Command{Argv: []string{"/bin/sh", "-ec", step.script}, Dir: dir, Env: os.Environ()}
-		if exit, err := proc.Run(context.Background(), script); err != nil || exit.Code != 0 {
+		if exit, err := proc.Run(ctx, script); err != nil || exit.Code != 0 {
 			log.Fatalf("%s: %v %s", step.script, err, exit.Output)
 		}
-		statuses, err := apply(dir, fmt.Sprint("run", i), memory, j)
+		statuses, err := apply(ctx, dir, fmt.Sprint("run", i), memory, j)
 		if got := fmt.Sprint(statuses); err != nil || got != step.want {
 			log.Fatalf("after %q: got %s, want %s (error: %v)", step.script, got, step.want, err)
 		}

@@ -61,15 +61,20 @@ func leftBehindNotes(r *model.Report) (notes []model.Problem) {
 		}
 		notes = append(notes, model.Problem{Advice: advice, Note: true})
 	}
-	if b := r.Backup; b != nil {
-		restore := "settle restore " + r.Run
-		for _, flag := range b.RestoreFlags {
-			restore += " " + shelltext.Quote(flag)
-		}
-		advice := model.Advice{Message: "backup in " + b.Dir + " (" + download.Size(b.Bytes) + ")", Suggestion: restore + " puts it back"}
-		notes = append(notes, model.Problem{Advice: advice, Note: true})
+	if r.Backup != nil {
+		notes = append(notes, noteBackup(r.Run, r.Backup))
 	}
 	return notes
+}
+
+// noteBackup returns the note that names the backup of a run, and the command that restores it.
+func noteBackup(run string, b *model.Backup) model.Problem {
+	restore := "settle restore " + run
+	for _, flag := range b.RestoreFlags {
+		restore += " " + shelltext.Quote(flag)
+	}
+	advice := model.Advice{Message: "backup in " + b.Dir + " (" + download.Size(b.Bytes) + ")", Suggestion: restore + " puts it back"}
+	return model.Problem{Advice: advice, Note: true}
 }
 
 const objectAuthorizedKey = "authorized_key"

@@ -55,6 +55,11 @@ func (s *Turns) ExplainIdle(results []model.Result) string {
 	if named == nil { // a fact has replaced it by several commands
 		return ""
 	}
+	return s.describeIdle(named, reason, mayForce)
+}
+
+// describeIdle returns the line for a turn in which no command has run. named is the turn's first name, and reason its own.
+func (s *Turns) describeIdle(named *model.Resource, reason string, mayForce bool) string {
 	subject := named.Name
 	switch {
 	case len(s.names) > 1:
