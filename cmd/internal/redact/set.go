@@ -3,7 +3,7 @@
 //   - Masks are values that a command declares while it runs, by printing ::add-mask::VALUE. They are hidden everywhere.
 //     See [Set.CollectMasks]. This set also has the secret fields of declared JSON secrets; see [Set.AddFields].
 //   - Environment variables with a name such as NPM_TOKEN are probably secrets. Since that is a guess, they are hidden only
-//     in human-readable output and the history, and not in the JSON of the run. See [ListEnvironSecrets].
+//     in human-readable output, the files of --report and the history, and not in the JSON on standard output. See [ListEnvironSecrets].
 //
 // cmd/settle creates both sets, and the packages run and report/publish use them. Declared secrets have a separate redactor
 // in project.Loaded, because they also decide what the state may store. The sets here only rewrite strings.

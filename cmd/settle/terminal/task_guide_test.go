@@ -43,5 +43,5 @@ func TestPromptAndServerOfTheTaskGuide(t *testing.T) {
 	second.sees("exit=0")
 	second.has("got", "Hello\nChanged\n")
 	d.presses("C-c")
-	d.sees("exit=0")
+	d.sees("exec#serve: interrupted", "exit=130")
 }
