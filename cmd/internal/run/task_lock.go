@@ -104,7 +104,8 @@ func (r *run) findBlocker(ctx context.Context, store journal.Store, memory *mode
 func (r *run) dropState(memory model.Memory) *runState {
 	m := &runState{Journal: engine.NoJournal{}, Memory: memory, isUnlocked: true, location: r.l.Report.State}
 	r.l.InputFiles.Load = r.l.Store.ReadInputs
-	r.l.Store, r.l.Report.State.Dir, r.Task.IsUnlocked = journal.Store{}, "", true
+	r.l.Store, r.l.Report.State.Dir = journal.Store{}, ""
+	r.Task.IsUnlocked.Store(true)
 	return m
 }
 

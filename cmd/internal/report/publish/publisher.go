@@ -280,9 +280,15 @@ func (p *Publisher) Interrupted(by os.Signal, grace time.Duration) func() {
 	if by == os.Interrupt && !p.JobLog.InCI {
 		again = "press Ctrl-C again"
 	}
-	return p.progress.AnnounceInterrupt(again, func(n int) time.Duration {
-		return max(grace, p.run.Manifest.Resources[n].Spec.About().MinGrace)
-	})
+	announce := func() func() {
+		return p.progress.AnnounceInterrupt(again, func(n int) time.Duration {
+			return max(grace, p.run.Manifest.Resources[n].Spec.About().MinGrace)
+		})
+	}
+	if p.isSummedUp(&model.ResourceReport{Status: model.Interrupted}) { // a server that ends promptly needs no second line
+		return func() { time.AfterFunc(time.Second, func() { announce()() }) }
+	}
+	return announce()
 }
 
 // End publishes the report of the run, which is complete. redactDeclared hides the secrets that are known by now.

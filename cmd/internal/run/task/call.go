@@ -8,6 +8,7 @@ package task
 
 import (
 	"slices"
+	"sync/atomic"
 
 	"github.com/settle-cm/settle/model"
 )
@@ -23,9 +24,9 @@ type Call struct {
 	HasTerminal bool // interactive commands get settle's terminal
 
 	// The run sets these; see lock.go.
-	IsUnlocked bool   // the call goes on without the lock
-	Server     string // the id of the server, once its turn has begun
-	Blocker    string // the id of a resource for which the call needs the lock, or ""
+	IsUnlocked atomic.Bool // the call goes on without the lock; the signal handler reads it too
+	Server     string      // the id of the server, once its turn has begun
+	Blocker    string      // the id of a resource for which the call needs the lock, or ""
 
 	// HasDamagedOutput reports whether settle has altered the binary output of a command. No further name runs then,
 	// because it might delete what the output was meant to save. It may be nil.

@@ -95,7 +95,7 @@ func (s *Turns) BeginTail() (done map[string]model.Result) {
 
 // startOnlyFree wraps act so that a turn without the lock starts only free commands. firstTag makes their process tags unique.
 func (s *Turns) startOnlyFree(act engine.Act, firstTag int) engine.Act {
-	if !s.call.IsUnlocked {
+	if !s.call.IsUnlocked.Load() {
 		return act
 	}
 	isTogether := s.StartsTogether()
@@ -119,7 +119,7 @@ func (s *Turns) startOnlyFree(act engine.Act, firstTag int) engine.Act {
 
 // StartsTogether reports whether the turn runs without the lock, and starts several concurrent commands at once.
 func (s *Turns) StartsTogether() bool {
-	return s.call.IsUnlocked && !s.call.HasParallel && countConcurrent(s.Manifest, s.isMember) > 1
+	return s.call.IsUnlocked.Load() && !s.call.HasParallel && countConcurrent(s.Manifest, s.isMember) > 1
 }
 
 // MayStartTogether reports whether any turn may start several concurrent commands at once. m is the selection of the call.
@@ -138,8 +138,8 @@ func countConcurrent(m *model.Manifest, counts func(id string) bool) (count int)
 
 // IsSummedUp reports whether one line at the end of the call replaces the failure report of a command.
 func (c *Call) IsSummedUp(row *model.ResourceReport) bool {
-	return c.IsUnlocked && (row.Status == model.Interrupted || row.ID == c.Server && row.Status == model.Failed)
+	return c.IsUnlocked.Load() && (row.Status == model.Interrupted || row.ID == c.Server && row.Status == model.Failed)
 }
 
 // RunsServer reports whether id is the server, and the call has released the lock. c may be nil.
-func (c *Call) RunsServer(id string) bool { return c != nil && c.IsUnlocked && c.Server == id }
+func (c *Call) RunsServer(id string) bool { return c != nil && c.IsUnlocked.Load() && c.Server == id }
