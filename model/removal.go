@@ -130,5 +130,5 @@ type Backup struct {
 	Dir   string `json:"dir"`
 	Bytes int64  `json:"bytes"`
 
-	RestoreFlags []string `json:"restore_flags,omitempty"` // the flags that `settle restore RUN` needs for this backup
+	RestoreFlags string `json:"restore_flags,omitempty"` // the flags that `settle restore RUN` needs, quoted for a shell
 }

@@ -2,9 +2,11 @@ package run
 
 import (
 	"path/filepath"
+	"slices"
 
 	"github.com/settle-cm/settle/cmd/internal/run/backup"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/providers/posix"
 )
 
 // describeBackup returns the backup of the run for the report, or nil if the run has none.
@@ -13,10 +15,11 @@ func (r *run) describeBackup() *model.Backup {
 	if entries == 0 {
 		return nil
 	}
+	flags := r.listRestoreFlags()
 	if backup.NeedsForce(b.Dir) {
-		b.RestoreFlags = []string{"--force"}
+		flags = slices.Insert(flags, 0, "--force")
 	}
-	b.RestoreFlags = append(b.RestoreFlags, r.listRestoreFlags()...)
+	b.RestoreFlags = posix.Join(flags)
 	return b
 }
 

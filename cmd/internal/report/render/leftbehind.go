@@ -69,10 +69,7 @@ func leftBehindNotes(r *model.Report) (notes []model.Problem) {
 
 // noteBackup returns the note that names the backup of a run, and the command that restores it.
 func noteBackup(run string, b *model.Backup) model.Problem {
-	restore := "settle restore " + run
-	for _, flag := range b.RestoreFlags {
-		restore += " " + shelltext.Quote(flag)
-	}
+	restore := strings.TrimSpace("settle restore " + run + " " + b.RestoreFlags)
 	advice := model.Advice{Message: "backup in " + b.Dir + " (" + download.Size(b.Bytes) + ")", Suggestion: restore + " puts it back"}
 	return model.Problem{Advice: advice, Note: true}
 }
