@@ -16,7 +16,7 @@ type restoreCommand struct {
 	Run   string   `arg:"" optional:"" name:"run" help:"The run whose backup is restored, or last. Without it, the backups are listed."`
 	Paths []string `arg:"" optional:"" name:"path" help:"Restore only these paths, with all that is below them."`
 	List  bool     `help:"List the files of the backup, and restore nothing."`
-	Force bool     `help:"Replace a file or link that exists. It goes to a backup of its own."`
+	Force bool     `help:"Replace a file, a link or an empty directory that exists. A file or link goes to a backup of its own."`
 	stateFlags
 	hostFlags
 	vaultFlags

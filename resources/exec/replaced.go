@@ -10,7 +10,7 @@ import (
 	"github.com/settle-cm/settle/model/shelltext"
 )
 
-// This file has the notes about the outputs that a second start has sent to a backup. Each ends with a command that restores them.
+// This file has the notes about the outputs that a second start has sent to a backup.
 
 // maxRestorePaths is how many files a printed command names. For more files, it names their common directory.
 const maxRestorePaths = 5
@@ -26,19 +26,27 @@ func (b *build) backUpReplaced(names []string) (err error) {
 		saved = append(saved, as)
 	}
 	if saved != nil {
-		b.alerts = append(b.alerts, "it has replaced "+model.ListPaths(names[:len(saved)])+" with the content of its last success; "+
+		b.alerts = append(b.alerts, "the command has replaced "+model.ListPaths(names[:len(saved)])+" with the content of its last success; "+
 			"a file that people edit belongs under creates, not generates; to get your version back, run "+b.spellRestore(saved))
 	}
 	return err
 }
 
-// announceDisplaced adds a note if saved has files that were in the way of moved outputs. what names these outputs.
-func (b *build) announceDisplaced(what string, saved []string) {
+// announceDisplaced adds a note if saved has files that were in the way of moved outputs. what names these outputs, and err is the
+// error of putting them back. The note advises no restore, which would add a file to the outputs.
+func (b *build) announceDisplaced(what string, saved []string, err error) {
 	if saved == nil {
 		return
 	}
-	b.alerts = append(b.alerts, "settle has put back "+what+"; what was in their place is in the backup, as "+model.ListPaths(saved)+
-		"; to get it under that name, run "+b.spellRestore(saved))
+	copies := make([]string, len(saved))
+	for i, path := range saved {
+		copies[i] = filepath.Join(b.inputs.BackupDir, path)
+	}
+	verb := "settle has put back "
+	if err != nil {
+		verb = "settle has tried to put back "
+	}
+	b.alerts = append(b.alerts, verb+what+"; what was in their place is in the backup, as "+model.ListPaths(copies))
 }
 
 // spellRestore returns the command line that restores paths from the run's backup.

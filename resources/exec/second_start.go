@@ -63,7 +63,7 @@ func (c *command) locateAside(dir string) aside.Dir {
 func (b *build) recoverMoved() error {
 	recovered, saved, err := b.aside.Recover()
 	b.recovered = recovered
-	b.announceDisplaced("the outputs that a killed run had moved aside", saved)
+	b.announceDisplaced("the outputs that a killed run had moved aside", saved, err)
 	return err
 }
 
@@ -179,17 +179,19 @@ func (b *build) resolveMoved(first map[string]string, hasSucceeded, isRead bool)
 			expendable = append(expendable, name)
 		}
 	}
-	err = b.aside.Refill(b.locateOutputs(same))
+	unfilled := b.aside.Refill(b.locateOutputs(same))
 	for _, path := range b.locateOutputs(same) {
 		err = cmp.Or(err, b.aside.Delete(path))
 	}
-	err = cmp.Or(err, b.backUpReplaced(restored))
-	saved, stuck := b.aside.PutBack(b.locateOutputs(expendable))
-	b.announceDisplaced("the outputs that it had moved aside for the second start", saved)
-	if err = cmp.Or(stuck, err); err != nil {
-		return restored, rejected, err // the copies stay for the next run
+	if err = cmp.Or(unfilled, err); err == nil {
+		err = b.backUpReplaced(restored)
 	}
-	return restored, rejected, b.aside.DropCopies()
+	saved, stuck := b.aside.PutBack(b.locateOutputs(expendable))
+	b.announceDisplaced("the outputs that it had moved aside", saved, stuck)
+	if unfilled != nil || stuck != nil {
+		return restored, rejected, cmp.Or(stuck, err) // the copies stay for the next run
+	}
+	return restored, rejected, cmp.Or(err, b.aside.DropCopies())
 }
 
 // describeSecondStart returns the reason for the command's row.

@@ -57,6 +57,9 @@ func (f *file) Check(ctx context.Context, ask model.Ask) (model.Decision, error)
 		}
 		return err
 	})
+	if !ask.Preview {
+		f.foreign = s.foreign // also if the file is unreadable, because Run replaces it anyway
+	}
 	switch {
 	case errors.Is(err, model.ErrNotPermitted):
 		// it may differ: apply will find out, and plan has to say that it could not read it
@@ -82,9 +85,6 @@ func (f *file) Check(ctx context.Context, ask model.Ask) (model.Decision, error)
 		return d, nil
 	}
 	d.Act, d.Action, d.Reason, d.Reversal = true, s.action, s.reason(), reversal
-	if !ask.Preview {
-		f.foreign = s.foreign
-	}
 	d.Warnings, d.Obstacles, d.Diff = s.warnings, s.obstacles, s.losses.diff()+s.diff.String()
 	if s.unhidden != nil {
 		d.FormerDiff = strings.NewReplacer(s.unhidden...).Replace(d.Diff)

@@ -56,10 +56,12 @@ func (f *file) explainNoCopy(c *comparison, lastState string, hasState bool) str
 	switch {
 	case !hasState || f.w.BackupDir == "":
 		return "the run has no state"
-	case c.sensitive || heldSecret(lastState):
-		return "it is sensitive"
+	case c.sensitive:
+		return "the resource has sensitive: true"
+	case heldSecret(lastState):
+		return "the file contained a secret"
 	case f.w.ForbidsCopies != nil && f.w.ForbidsCopies():
-		return "undo is never"
+		return "the run has undo: never"
 	}
 	return ""
 }

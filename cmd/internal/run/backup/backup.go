@@ -117,7 +117,10 @@ func put(item *Item, opts Options) (Status, error) {
 	case !opts.Force:
 		return Exists, nil
 	case have.Kind == disk.Directory:
-		return Failed, errors.New("a directory is in its place: move it away first")
+		if os.Remove(item.Path) != nil { // it removes only an empty directory
+			return Failed, errors.New("a directory is in its place: move it away first")
+		}
+		have = disk.State{}
 	default:
 		err = files.Backup(item.Path, opts.OverwriteBackupDir)
 	}

@@ -1,8 +1,8 @@
 // Package aside moves a command's outputs into a hidden directory of the checkout, and back. Package exec calls it around
 // the second start of a command; start reading at [Dir.Move].
 //
-// The directory itself records what was moved: each file has its relative path and a suffix. So [Dir.Recover] works
-// without the state after a kill, unless the command has deleted that directory; see copies.go.
+// The directory itself records what was moved: each file has its relative path and a suffix. So [Dir.Recover] needs no
+// state after a kill. If the command has deleted the directory, Recover uses the copies in the state directory.
 package aside
 
 import (
@@ -103,6 +103,7 @@ func (d Dir) Delete(path string) error {
 // BackUp moves a moved file to the run's backup, and returns its path there.
 func (d Dir) BackUp(path string) (string, error) {
 	_, moved := d.locate(path)
+	_ = os.Remove(filepath.Join(d.copiesDir(), path)) // only to make room; the command has ended, so the moved file is safe
 	as, err := d.copyToBackup(filepath.Join(d.top, moved), path)
 	if err != nil {
 		return "", err
