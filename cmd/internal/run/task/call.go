@@ -28,8 +28,7 @@ type Call struct {
 	Server     string      // the id of the server, once its turn has begun
 	Blocker    string      // the id of a resource for which the call needs the lock, or ""
 
-	// HasDamagedOutput reports whether settle has altered the binary output of a command. No further name runs then,
-	// because it might delete what the output was meant to save. It may be nil.
+	// HasDamagedOutput reports whether settle has altered the binary output of a command. It may be nil.
 	HasDamagedOutput func() bool
 
 	typed []string        // the ids on the command line

@@ -85,7 +85,7 @@ func (s *Turns) HasActed(id string) bool { return s.results[id].Acted }
 // Wrap returns act with the rules of a turn. firstTag is engine.Options.TagOffset.
 func (s *Turns) Wrap(act engine.Act, firstTag int) engine.Act {
 	act = s.doubtAfterEarlierTurns(s.skipRepeats(act))
-	act = s.passStdin(s.oweForced(act))
+	act = s.stopAfterDamage(s.passStdin(s.oweForced(act)))
 	return s.leaveTail(s.startOnlyFree(act, firstTag))
 }
 
@@ -134,6 +134,17 @@ func skipIfDisabled(m *model.Manifest, name string) map[string]model.Result {
 	}
 	delete(done, name)
 	return done
+}
+
+// stopAfterDamage wraps act so that only closers start after settle has altered binary output. Another command might delete what
+// that output was meant to save.
+func (s *Turns) stopAfterDamage(act engine.Act) engine.Act {
+	return func(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {
+		if s.call.MayGoOn() || t.Resource.IsCloser() {
+			return act(ctx, t)
+		}
+		return model.Result{ID: t.ID, Status: model.Skipped, Reason: "the output of an earlier command is corrupt"}, nil
+	}
 }
 
 // skipRepeats wraps act so that a dependency without guards runs only in the first turn that needs it. Inside a pair it
