@@ -40,9 +40,10 @@ func (f *file) Check(ctx context.Context, ask model.Ask) (model.Decision, error)
 	err := f.visit(ask.Ahead, func(p desired) error {
 		c, err := f.compare(ctx, p)
 		if err == nil && c.differs() {
+			c.heldSecret = heldSecretAt(&ask, c.path)
 			err = f.summarize(ctx, &s, c)
 			f.addParents(&s, c, ask.Preview)
-			f.addSubjects(reversal, c, ask.LastState)
+			f.addSubjects(reversal, c)
 			f.warnOfLogins(ctx, &s, c)
 			f.noteMounts(&s, c)
 			f.addForeign(&s, c, &ask)
@@ -313,12 +314,15 @@ func (f *file) diff(ctx context.Context, s *summary, c *comparison) (string, err
 	}
 	if max(len(before), len(after)) > kit.DiffBytes {
 		plain := fmt.Sprintf("--- %s\n+++ %s\ntoo large to be shown line by line\n", from, to)
-		if c.kind == disk.Regular && !f.hidesChecksums(c, s.lastState, before, after) {
+		if c.kind == disk.Regular && !f.hidesChecksums(c, before, after) {
 			s.detailed = append(s.detailed, plain, plain+f.describeLarge(ctx, c))
 		}
 		return plain, nil
 	}
-	shown, former := kit.Differ{Redact: f.w.Redact, HeldSecret: heldSecret(s.lastState)}.UnifiedTwice(from, to, before, after)
+	shown, former := kit.Differ{Redact: f.w.Redact, HeldSecret: c.heldSecret}.UnifiedTwice(from, to, before, after)
+	if c.heldSecret { // 0.10 did not find a mark that another resource had set
+		former = kit.Differ{Redact: f.w.Redact}.Unified(from, to, before, after)
+	}
 	if former != shown {
 		s.unhidden = append(s.unhidden, shown, former)
 	}

@@ -24,6 +24,7 @@ type comparison struct {
 	remove        bool
 	showsContent  bool    // the content changes, or all of it: it deserves a diff and a backup
 	sensitive     bool    // the content is not shown
+	heldSecret    bool    // the current content may have a secret that this run does not know; only Check sets it
 	keepsContent  bool    // replace: false, of the resource or of another one for this path
 	owner, group  string  // declared for this path
 	uid, gid      *uint32 // declared; nil: not declared, or not known yet

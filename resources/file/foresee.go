@@ -54,7 +54,7 @@ func (f *file) foreseeContent(ask model.Ask, outcome model.Outcome, d *model.Dec
 		d.Causes = []model.Cause{{Kind: model.CauseDiffers, Object: outcome.Object, Property: propContent}}
 		d.Leaves = []model.Outcome{{Object: outcome.Object, Content: func() (string, error) { return after, nil }}}
 		if d.Diff = kit.Hidden; !f.sensitive {
-			d.Diff = kit.Differ{Redact: f.w.Redact, HeldSecret: heldSecret(ask.LastState)}.Unified(f.path, f.path, before, after)
+			d.Diff = kit.Differ{Redact: f.w.Redact, HeldSecret: heldSecretAt(&ask, f.path)}.Unified(f.path, f.path, before, after)
 		}
 	}
 	return true

@@ -20,9 +20,9 @@ const (
 
 // hidesChecksums reports whether a large file contains a secret. A checksum in the report would let a reader test guesses
 // of the secret. starts are the beginnings of the old and new content.
-func (f *file) hidesChecksums(c *comparison, lastState string, starts ...string) bool {
+func (f *file) hidesChecksums(c *comparison, starts ...string) bool {
 	isSecret := func(text string) bool { return f.w.Redact.Redact(text) != text }
-	return f.hasSecret(c, lastState) || slices.ContainsFunc(starts, isSecret)
+	return f.hasSecret(c) || slices.ContainsFunc(starts, isSecret)
 }
 
 // describeLarge returns the lines that replace the diff of a large file: its source, and the old and the new checksum.

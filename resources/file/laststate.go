@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
 )
 
@@ -17,6 +18,12 @@ const noSum = "-"
 const secretMark = " secret"
 
 func heldSecret(lastState string) bool { return strings.HasSuffix(lastState, secretMark) }
+
+// heldSecretAt reports whether the last apply left a secret at path. The mark is in the resource's last state, or in the
+// path's ownership record, whichever resource wrote the file: kit.Env.ProveFile ends a fingerprint with the same mark.
+func heldSecretAt(ask *model.Ask, path string) bool {
+	return heldSecret(ask.LastState) || ask.Proof != nil && heldSecret(ask.Proof(model.PathObject(path)))
+}
 
 // declaresSecret reports whether the manifest puts a secret into the file.
 func (f *file) declaresSecret() bool {

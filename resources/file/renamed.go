@@ -2,40 +2,55 @@ package file
 
 import (
 	"maps"
+	"path/filepath"
 	"slices"
 	"strings"
 
 	"github.com/settle-cm/settle/model"
 )
 
-// MoveSecretMarks makes a renamed `file` resource keep the mark that its path holds a secret. Without the mark, a diff would
-// show the previous secret if the same edit has removed it from the manifest. MoveSecretMarks updates memory, and returns
-// the records for the journal. key is as in Options.
-func MoveSecretMarks(whole *model.Manifest, memory *model.Memory, key func(create bool) []byte) (records []model.Record) {
+// MoveSecretMarks moves the mark that a path holds a secret to the `file` resources that manage the path now, for example
+// after a rename, or after a move into or out of a copied tree. Without the mark, a diff would show the previous secret if
+// the same edit has removed it from the manifest. MoveSecretMarks updates memory, and returns the records for the journal.
+// listFound returns the records of the objects that settle manages but has not created. key is as in Options.
+func MoveSecretMarks(
+	whole *model.Manifest, memory *model.Memory, listFound func() []*model.Creation, key func(create bool) []byte,
+) (records []model.Record) {
 	marked := listMarked(memory)
 	if len(marked) == 0 || key(false) == nil {
 		return nil
 	}
-	owners := mapOwners(whole, key(false))
+	sumKey := key(false)
+	owners := mapOwners(whole, sumKey)
 	memory.LastStates = maps.Clone(memory.LastStates) // the journal caches this map
 	var dropped []model.Record
-	var heirs []*model.Resource
+	var newOwners []*model.Resource
 	for _, id := range marked {
-		heir := findHeir(id, owners[findPathSum(memory.LastStates[id])])
-		if heir != nil {
-			heirs, dropped = append(heirs, heir), append(dropped, model.Record{Kind: model.RecordLastState, ID: id})
+		pathSum := findPathSum(memory.LastStates[id])
+		if pathSum == "" { // 0.10 stored only the mark for a file that needed no change
+			pathSum = sumPathOf(findRecordedPath(id, "", listFound(), sumKey), sumKey)
+		}
+		isSame := func(r *model.Resource) bool {
+			return (r.ID() == id || r.AliasID() == id) && sumOwnedPath(r, sumKey) == pathSum
+		}
+		switch found := owners[pathSum]; {
+		case len(found) == 0: // the mark stays, because the file may be left behind
+			path := findRecordedPath(id, pathSum, slices.Concat(memory.Creations, listFound()), sumKey)
+			newOwners = append(newOwners, findUnmarkedTrees(path, memory, owners, sumKey)...)
+		case !slices.ContainsFunc(found, isSame):
+			newOwners, dropped = append(newOwners, found...), append(dropped, model.Record{Kind: model.RecordLastState, ID: id})
 		}
 	}
 	for _, record := range dropped { // first, because two resources may have exchanged their names
 		delete(memory.LastStates, record.ID)
 	}
-	for _, heir := range heirs {
-		state := addSecretMark(memory.LastStateOf(heir), sumOwnedPath(heir, key(false)))
-		memory.LastStates[heir.ID()] = state
-		records = append(records, model.Record{Kind: model.RecordLastState, ID: heir.ID(), LastState: state})
+	for _, owner := range newOwners {
+		state := addSecretMark(memory.LastStateOf(owner), sumOwnedPath(owner, sumKey))
+		memory.LastStates[owner.ID()] = state
+		records = append(records, model.Record{Kind: model.RecordLastState, ID: owner.ID(), LastState: state})
 	}
-	isHeir := func(r model.Record) bool { return memory.LastStates[r.ID] != "" }
-	return append(records, slices.DeleteFunc(dropped, isHeir)...) // last, so that a truncated journal loses no mark
+	isNewOwner := func(r model.Record) bool { return memory.LastStates[r.ID] != "" }
+	return append(records, slices.DeleteFunc(dropped, isNewOwner)...) // last, so that a truncated journal loses no mark
 }
 
 // KeepSecretMarks filters the result of model.Memory.DropLastStates, so that MoveSecretMarks still finds a mark in a later
@@ -67,36 +82,72 @@ func listMarked(memory *model.Memory) (ids []string) {
 	return ids
 }
 
-// mapOwners returns the enabled `file` resources by the sum of their path.
-func mapOwners(whole *model.Manifest, key []byte) map[string][]*model.Resource {
-	owners := map[string][]*model.Resource{}
+// ownersBySum holds the enabled `file` resources at or below each path, by the sum of that path.
+type ownersBySum map[string][]*model.Resource
+
+func mapOwners(whole *model.Manifest, key []byte) ownersBySum {
+	owners := ownersBySum{}
 	for i := range whole.Resources {
-		r := &whole.Resources[i]
-		if sum := sumOwnedPath(r, key); sum != "" && r.Off == "" {
-			owners[sum] = append(owners[sum], r)
+		if r := &whole.Resources[i]; r.Off == "" {
+			for _, sum := range sumAncestry(findOwnedPath(r), key) {
+				owners[sum] = append(owners[sum], r)
+			}
 		}
 	}
 	return owners
 }
 
-// sumOwnedPath returns the result of sumPath for a `file` resource, or "" for any other resource.
-func sumOwnedPath(r *model.Resource, key []byte) string {
+// findOwnedPath returns the path that a `file` resource manages or removes, or "" for any other resource.
+func findOwnedPath(r *model.Resource) string {
 	for _, c := range r.Objects {
-		if r.Type == "file" && c.Role == model.RoleOwns && c.Kind == model.ObjectPath {
-			return (&file{path: c.Name}).sumPath(key)
+		if r.Type == "file" && c.IsExclusive() && c.Kind == model.ObjectPath {
+			return c.Name
 		}
 	}
 	return ""
 }
 
-// findHeir returns which of the owners of a path takes over the mark of the resource id, or nil if the mark stays.
-func findHeir(id string, owners []*model.Resource) *model.Resource {
-	isSame := func(r *model.Resource) bool { return r.ID() == id || r.AliasID() == id }
-	if len(owners) == 0 || slices.ContainsFunc(owners, isSame) {
-		return nil
+func sumOwnedPath(r *model.Resource, key []byte) string { return sumPathOf(findOwnedPath(r), key) }
+
+// findRecordedPath returns the path of the marked resource id from its ownership record, because a last state has only a
+// sum. It returns "" if that record has the mark too: heldSecretAt then finds it, and the rest of a tree keeps its diffs.
+// An empty pathSum matches every path.
+func findRecordedPath(id, pathSum string, records []*model.Creation, key []byte) string {
+	for _, c := range records {
+		if c.ID != id || c.Kind != model.ObjectPath || pathSum != "" && sumPathOf(c.Name, key) != pathSum {
+			continue
+		}
+		if c.Found || len(c.Proofs) == 0 || !heldSecret(c.Proofs[len(c.Proofs)-1]) {
+			return c.Name
+		}
 	}
-	return owners[0]
+	return ""
 }
+
+// findUnmarkedTrees returns the resources whose copied tree contains path, and that have no mark for that tree yet.
+func findUnmarkedTrees(path string, memory *model.Memory, owners ownersBySum, key []byte) (trees []*model.Resource) {
+	for _, sum := range sumAncestry(path, key) {
+		for _, r := range owners[sum] {
+			keeper, ok := r.Spec.(model.Keeper)
+			state := memory.LastStateOf(r)
+			needsMark := ok && sumOwnedPath(r, key) == sum && addSecretMark(state, sum) != state
+			if needsMark && keeper.Keeps(model.Leftover{Object: model.PathObject(path)}) {
+				trees = append(trees, r)
+			}
+		}
+	}
+	return trees
+}
+
+// sumAncestry returns the sums of path and of each directory above it, except the root. It returns nil for "".
+func sumAncestry(path string, key []byte) (sums []string) {
+	for ; path != "" && path != filepath.Dir(path); path = filepath.Dir(path) {
+		sums = append(sums, sumPathOf(path, key))
+	}
+	return sums
+}
+
+func sumPathOf(path string, key []byte) string { return (&file{path: path}).sumPath(key) }
 
 // findPathSum returns the result of sumPath in a last state, or "".
 func findPathSum(state string) string {

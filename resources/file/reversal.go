@@ -13,7 +13,7 @@ import (
 )
 
 // addSubjects adds the undo targets for the change of one path to r, which may be nil.
-func (f *file) addSubjects(r *model.Reversal, c *comparison, lastState string) {
+func (f *file) addSubjects(r *model.Reversal, c *comparison) {
 	if r == nil {
 		return
 	}
@@ -23,7 +23,7 @@ func (f *file) addSubjects(r *model.Reversal, c *comparison, lastState string) {
 		return
 	}
 	s := kit.PathSubject(c.path)
-	s.HasSecret = f.hasSecret(c, lastState)
+	s.HasSecret = f.hasSecret(c)
 	switch {
 	case f.onlyCreates(c):
 		s.Detail = kit.HoldsData
@@ -40,8 +40,8 @@ func (f *file) addSubjects(r *model.Reversal, c *comparison, lastState string) {
 }
 
 // hasSecret reports whether a path's declared content contains a secret, or did at the last apply.
-func (f *file) hasSecret(c *comparison, lastState string) bool {
-	return c.sensitive || heldSecret(lastState) || f.declaresSecret() || f.w.Redact != nil && f.copiesSecret(c)
+func (f *file) hasSecret(c *comparison) bool {
+	return c.sensitive || c.heldSecret || f.declaresSecret() || f.w.Redact != nil && f.copiesSecret(c)
 }
 
 // onlyCreates reports whether settle only creates the file, and no resource manages its content afterwards.

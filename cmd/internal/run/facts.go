@@ -4,10 +4,12 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/project/state"
+	"github.com/settle-cm/settle/cmd/internal/run/prune"
 	"github.com/settle-cm/settle/cmd/internal/run/scope"
 	"github.com/settle-cm/settle/cmd/internal/run/walk"
 	"github.com/settle-cm/settle/manifests/entry"
@@ -94,7 +96,8 @@ func (r *run) readFacts(ctx context.Context, ready []string) {
 // updateForNames updates the state for resources whose names have changed: corrected commands, and names with a fact that
 // has now been read. It returns the records to append to the journal.
 func (m *runState) updateForNames(l *scope.Project, hasWalked bool) []model.Record {
-	marks := file.MoveSecretMarks(l.Whole, &m.Memory, journal.Key(l.Store.Dir))
+	listFound := sync.OnceValue(func() []*model.Creation { return prune.ListFound(l.Store.ReadStanding()) })
+	marks := file.MoveSecretMarks(l.Whole, &m.Memory, listFound, journal.Key(l.Store.Dir))
 	if m.locked == nil {
 		l.Facts.MoveRefreshes(l.Whole, m.Owed, &m.Memory, l.Report.Run)
 		state.FollowRenames(l.Whole, &m.Memory)

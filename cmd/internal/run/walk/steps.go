@@ -46,10 +46,24 @@ func (w *Walk) act(ctx context.Context, t engine.Task) (model.Result, engine.Res
 	return o, (&turn{walk: w, task: t, checked: o, rest: rest, change: (*turn).attempt}).work
 }
 
+// listFingerprints returns the results of prune.Ledger.FindFingerprint for a run that has no ledger.
+func (w *Walk) listFingerprints() map[model.Object]string {
+	newest := map[model.Object]string{}
+	for _, c := range w.records.Creations {
+		if c.Key().Part == "" && !c.Found && len(c.Proofs) > 0 {
+			newest[c.Object] = c.Proofs[len(c.Proofs)-1]
+		}
+	}
+	return newest
+}
+
 // prepareAsk fills in the run-wide parts of t.Ask, such as the lookups for object owners and cached guard results.
 func (w *Walk) prepareAsk(t *engine.Task) {
 	t.Ask.Owner = w.owners[t.Resource.Type]
 	t.Ask.Proof = w.ledger.FindFingerprint
+	if w.ledger == nil && t.Resource.Type == "file" { // a plan needs the marks of secrets in the fingerprints for its diffs
+		t.Ask.Proof = func(o model.Object) string { return w.recorded()[o] }
+	}
 	t.Ask.NeedsReversal = w.run.NeedsReversal()
 	if schedule.Purges(t.Resource) {
 		typ := t.Resource.Type
@@ -178,8 +192,8 @@ func (w *Walk) failOnWarnings(r *model.Resource, o *model.Result) {
 func (t *turn) failOnWarnings() {
 	applied := t.result
 	t.walk.failOnWarnings(t.task.Resource, &t.result)
-	isHidden := applied.Status == model.Changed && t.result.Status == model.Failed
-	if !isHidden || applied.Exit != nil {
+	failedAfterChange := applied.Status == model.Changed && t.result.Status == model.Failed
+	if !failedAfterChange || applied.Exit != nil {
 		return
 	}
 	t.result.Reason += "; the change was already made"

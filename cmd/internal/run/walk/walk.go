@@ -45,6 +45,7 @@ type Walk struct {
 	inside   map[string]bool // ids of the resources inside a model.CommandPair
 
 	ledger   *prune.Ledger                        // writes ownership records; nil if the run stores no state
+	recorded func() map[model.Object]string       // caches listFingerprints
 	removals []*removal                           // the nodes after the declared resources
 	owners   map[string]func(model.Object) string // the Ask.Owner function for each resource type
 
@@ -86,6 +87,7 @@ func New(run *scope.Run, s *schedule.Schedule, opts Options) *Walk {
 	w.looks.seen = make([]int64, len(s.Manifest.Resources))
 	w.guards.due = map[int]bool{}
 	w.handover.walk = w
+	w.recorded = sync.OnceValue(w.listFingerprints)
 	for _, typ := range s.Records.Options.Types {
 		w.owners[typ.Name] = func(o model.Object) string { return s.FindOwner(o, typ.Name, false) }
 	}
