@@ -223,7 +223,9 @@ func (r keyReader) checkSecrets(k keys) {
 		if strings.Contains(v.Text, "=") {
 			r.sink.Refuse(s.Problem(v.Pos, fmt.Sprintf("%q is no name of a variable", written), "write the name only: the value comes from the environment"))
 		} else if use := variableUse().FindStringSubmatch(written); use != nil {
-			r.sink.Note(s.Problem(v.Pos, fmt.Sprintf("%q does not hide that variable", written), "write the name only: "+use[1]+use[2]))
+			note := s.Problem(v.Pos, fmt.Sprintf("%q does not hide that variable", written), "write the name only: "+use[1]+use[2])
+			note.OnceKey = note.Message
+			r.sink.Note(note)
 		}
 	}
 }

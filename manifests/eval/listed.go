@@ -35,21 +35,28 @@ func (e *Env) addListed(text string) {
 	e.addSecret(text)
 }
 
+// chooseRedaction returns the function that redacts a text of v, or nil if v is neither secret nor listed.
+func (e *Env) chooseRedaction(v *variable) func(string) {
+	switch {
+	case v.secret:
+		return e.addDeclared
+	case v.isListed:
+		return e.addListed
+	}
+	return nil
+}
+
 // hideValueOf redacts a value of v, if v is secret or listed.
 func (e *Env) hideValueOf(v *variable, of any) {
-	if v.secret {
-		e.hide(of)
-	} else if v.isListed {
-		secretparts.Hide(of, e.addListed)
+	if add := e.chooseRedaction(v); add != nil {
+		secretparts.Hide(of, add)
 	}
 }
 
 // hideWritten is like hideValueOf for a default or an override whose expressions are not evaluated yet.
 func (e *Env) hideWritten(v *variable, n *yaml.Node) {
-	if v.secret {
-		e.hideDefault(outside.PlainWithNull(n))
-	} else if v.isListed {
-		secretparts.HideDefault(outside.PlainWithNull(n), e.addListed)
+	if add := e.chooseRedaction(v); add != nil {
+		secretparts.HideDefault(outside.PlainWithNull(n), add)
 	}
 }
 
@@ -104,15 +111,17 @@ func (e *Env) hideListedOfHosts(inv *outside.Inventory) *outside.Inventory {
 }
 
 // HideListed hides the values of the variable that an entry of `secrets` names, if there is such a variable. It adds a
-// note that advises `secret: true`, unless the variable only reads the environment variable with the same name.
+// note that advises `secret: true`, unless the variable only reads the environment variable with the same name. It also
+// adds a note if the entry refers to a variable or a fact without hiding it.
 func (e *Env) HideListed(name model.Value) {
 	e.markListed(name.Text) // New has marked the entries without an expression
 	needsNote := func(v *variable) bool { return !v.secret && !v.readsOnlyEnvironment() }
 	if slices.ContainsFunc(e.findNamed(name.Text), needsNote) {
-		message := name.Text + " is a variable of the manifest; it counts as a secret, but this key is for environment variables"
+		message := name.Text + " is a variable under vars, and not an environment variable; its value is hidden"
 		subject := entry.Subject{Property: "secrets"}
-		e.sink.Note(subject.Problem(name.Pos, message, "declare it under vars with secret: true"))
+		e.sink.Note(subject.Problem(name.Pos, message, "declare it with secret: true, and remove it from secrets"))
 	}
+	e.noteUnhidden(name)
 }
 
 // environmentRead matches ${env.NAME}, also with an empty fallback, and captures the name.
