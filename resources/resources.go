@@ -265,7 +265,7 @@ func provisions(w World, commands exec.Options) provision.Options {
 		Disk: files.Disk(),
 		UID:  uid, GID: gid, Diff: file.Unified, Redact: w.Redact, Facts: facts.Gather, Now: time.Now,
 		Tokens:   provision.Tokens{Verify: tokens.Verify, Sign: tokens.Sign, IsCurrent: tokens.IsCurrent},
-		StateDir: w.StateDir, BackupDir: journal.BackupDir(w.StateDir, w.Run),
+		StateDir: w.StateDir, BackupDir: journal.BackupDir(w.StateDir, w.Run), ListRestoreFlags: w.ListRestoreFlags,
 
 		AskController: w.AskController, LacksController: w.LacksController, ControllerCommand: newControllerCommand,
 	}

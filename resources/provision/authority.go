@@ -124,21 +124,21 @@ func (s *server) findDistrust(r *contract.Reply, replacesCA bool) distrust {
 }
 
 // noteDistrusted returns a note if changes replace credentials for which guardAuthority has set change.distrust.
-func (s *server) noteDistrusted(changes []change) []string {
-	var replaced []string
+func (s *server) noteDistrusted(changes []change, isPlan bool) []string {
+	var replaced, paths []string
 	format := "the reply's ca does not trust the installed certificate, and the reply replaces %s; %s; " +
 		"unless the brokers trust the new CA, give the helper the previous CA, and apply again"
 	for i := range changes {
 		if changes[i].distrust != noDistrust {
-			replaced = append(replaced, s.name(changes[i].path))
+			replaced, paths = append(replaced, s.name(changes[i].path)), append(paths, changes[i].path)
 		}
 		if changes[i].distrust == distrustsReturned {
-			format = "the reply's ca trusts the installed certificate but not the new one, and the reply replaces %s; %s; " +
+			format = "the reply's ca trusts the installed certificate but not the new certificate, and the reply replaces %s; %s; " +
 				"unless the brokers trust the new certificate, let the helper sign with that ca, and apply again"
 		}
 	}
 	if replaced == nil {
 		return nil
 	}
-	return []string{fmt.Sprintf(format, strings.Join(replaced, ", "), s.describeBackup())}
+	return []string{fmt.Sprintf(format, strings.Join(replaced, ", "), s.describeBackup(paths, isPlan))}
 }

@@ -150,7 +150,7 @@ func TestWhatIsBackedUpAndReportedUnderQuiet(t *testing.T) {
 	}{
 		"another CA":                  {ca, other, "does not trust the installed certificate", "ssl/ca.pem ssl/certificate.pem"},
 		"another CA and key":          {ca, withKey, "does not trust", "ssl/ca.pem ssl/certificate.pem ssl/private.pem"},
-		"another signer":              {ca, mixedUp, "but not the new one", "ssl/certificate.pem"},
+		"another signer":              {ca, mixedUp, "but not the new certificate", "ssl/certificate.pem"},
 		"another signer after expiry": {lapsed, mixedUp, "", ""},
 		"both CAs":                    {ca, joinCAs(other, ca), "", ""},
 		"a renewed CA":                {ca, s.reissue(ca, ca, 99*day), "", ""},
@@ -194,8 +194,8 @@ func TestReplyWithoutACertificate(t *testing.T) {
 		wantAlert string
 	}{
 		"a current certificate": {199 * day, "", ""},
-		"a due certificate":     {201 * day, "", "the installed one expires on"},
-		"an expired one":        {301 * day, "", "the installed one expired on"},
+		"a due certificate":     {201 * day, "", "the installed certificate expires on"},
+		"an expired one":        {301 * day, "", "the installed certificate expired on"},
 		"none":                  {0, "certificate.pem", "none is installed"},
 		"a new key":             {0, "private.pem", "is for another key"},
 	} {

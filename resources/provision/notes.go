@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/settle-cm/settle/model/shelltext"
 	"github.com/settle-cm/settle/resources/provision/contract"
 )
 
@@ -18,8 +19,8 @@ const noteWithoutShutdown = "the helper has asked for a shutdown, but nothing st
 	"set on_shutdown to a command such as systemctl disable --now choria-server"
 
 // noteReply returns the notes about a reply that is applied, and about its changes. --quiet prints those in alerts too.
-func (s *server) noteReply(a *answer, changes []change) (notes, alerts []string) {
-	alerts = slices.Concat(s.noteForeignPolicies(changes), s.noteDistrusted(changes), s.noteMissingCertificate(a))
+func (s *server) noteReply(a *answer, changes []change, isPlan bool) (notes, alerts []string) {
+	alerts = slices.Concat(s.noteForeignPolicies(changes, isPlan), s.noteDistrusted(changes, isPlan), s.noteMissingCertificate(a))
 	notes = slices.Concat(a.notes, s.noteOmittedPolicies(a.reply), alerts)
 	hasPolicies := len(a.reply.ActionPolicies)+len(a.reply.OPAPolicies) > 0
 	if read := filepath.Join(filepath.Dir(s.config), "policies"); hasPolicies && !isSameDirectory(read, s.actionPolicies()) {
@@ -30,25 +31,36 @@ func (s *server) noteReply(a *answer, changes []change) (notes, alerts []string)
 }
 
 // noteForeignPolicies returns a note if changes remove policies that settle did not write. Choria Provisioner keeps them.
-func (s *server) noteForeignPolicies(changes []change) []string {
-	var names []string
+func (s *server) noteForeignPolicies(changes []change, isPlan bool) []string {
+	var names, paths []string
 	for i := range changes {
 		if c := &changes[i]; c.gone && c.isForeign {
-			names = append(names, s.name(c.path))
+			names, paths = append(names, s.name(c.path)), append(paths, c.path)
 		}
 	}
 	if names == nil {
 		return nil
 	}
 	return []string{fmt.Sprintf("the reply removes policies that settle has no record of writing: %s; %s; to keep them in force, let the helper return them",
-		strings.Join(names, ", "), s.describeBackup())}
+		strings.Join(names, ", "), s.describeBackup(paths, isPlan))}
 }
 
-func (s *server) describeBackup() string {
+// describeBackup returns how to get the previous files at paths back. A plan cannot name the run that will have the backup.
+func (s *server) describeBackup(paths []string, isPlan bool) string {
 	if s.w.BackupDir == "" {
 		return "there is no backup without state"
 	}
-	return "the apply keeps a backup for settle restore"
+	if isPlan {
+		return "the apply keeps a backup for settle restore"
+	}
+	words := slices.Concat([]string{"settle", "restore", filepath.Base(s.w.BackupDir)}, paths, []string{"--force"})
+	if s.w.ListRestoreFlags != nil {
+		words = append(words, s.w.ListRestoreFlags()...)
+	}
+	for i, word := range words {
+		words[i] = shelltext.Quote(word)
+	}
+	return "there is a backup (" + strings.Join(words, " ") + ")"
 }
 
 // noteOmittedPolicies returns a note for each kind of policy whose existing files stay in effect because the helper's reply

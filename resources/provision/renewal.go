@@ -39,11 +39,11 @@ func (s *server) describeCertificateNeed(a *answer) string {
 	case len(chain) == 0:
 		return "none is installed: the server cannot start"
 	case key != nil && !contract.EqualKeys(key.Public(), chain[0].PublicKey):
-		return "the installed one is for another key: the server cannot connect"
+		return "the installed certificate is for another key: the server cannot connect"
 	case now.After(chain[0].NotAfter):
-		return "the installed one expired on " + formatExpiry(chain[0].NotAfter) + ": the server cannot connect"
+		return "the installed certificate expired on " + formatExpiry(chain[0].NotAfter) + ": the server cannot connect"
 	case isDue(chain[0], now):
-		return "the installed one expires on " + formatExpiry(chain[0].NotAfter) + ": the server then cannot connect"
+		return "the installed certificate expires on " + formatExpiry(chain[0].NotAfter) + ": the server then cannot connect"
 	}
 	return ""
 }

@@ -85,7 +85,7 @@ func (s *server) describeAnswer(d model.Decision, a *answer) (model.Decision, er
 	if err != nil {
 		return d, err
 	}
-	notes, alerts := s.noteReply(a, changes)
+	notes, alerts := s.noteReply(a, changes, true)
 	d.Notes, d.Alerts = append(d.Notes, notes...), append(d.Alerts, alerts...)
 	var said []string
 	for i := range changes {
@@ -176,7 +176,7 @@ func (s *server) follow(ctx context.Context, stage model.Stage, a *answer, effec
 	if err != nil {
 		return err
 	}
-	notes, alerts := s.noteReply(a, changes)
+	notes, alerts := s.noteReply(a, changes, false)
 	effect.Notes, effect.Alerts = append(effect.Notes, notes...), alerts
 	if err := s.prepareChanges(a, changes); err != nil {
 		return err

@@ -43,6 +43,8 @@ type Options struct {
 	Now        func() time.Time
 	StateDir   string // where keys wait that no reply has confirmed; "" is nowhere
 	BackupDir  string // of this run; "" without state
+	// ListRestoreFlags returns the flags that `settle restore` needs to find BackupDir, such as --state-dir. It may be nil.
+	ListRestoreFlags func() []string
 
 	// AskController calls model.Delegation.Serve on the controller. It is nil unless the run has come over ssh.
 	AskController   func(ctx context.Context, id string, request []byte) ([]byte, error)
