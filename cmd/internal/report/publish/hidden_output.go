@@ -2,20 +2,18 @@ package publish
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/report/render"
 	"github.com/settle-cm/settle/model"
 )
-
-// formatsWithHiddenOutput are the formats that have the output of a failed command even with `logoutput: false`.
-var formatsWithHiddenOutput = []string{"html", "json", "jsonl", "junit"}
 
 // noteHiddenOutput prints a note for each command in r whose output `logoutput: false` hides in the log, but which a
 // report file gets. --quiet prints it too, because the output may have a secret. host is "" outside a run over ssh.
 func (p *Publisher) noteHiddenOutput(host string, r *model.Report) {
 	var paths []string
 	for _, file := range p.Files {
-		if slices.Contains(formatsWithHiddenOutput, file.Format) {
+		if format, _ := render.FindFormat(file.Format); format.HasHiddenOutput {
 			paths = append(paths, file.Path)
 		}
 	}
@@ -40,12 +38,17 @@ func hasHiddenOutput(o *model.ResourceReport) bool {
 }
 
 func newHiddenOutputNote(host string, o *model.ResourceReport, paths []string) model.Problem {
-	output := "the output"
+	last := len(paths) - 1
+	files := paths[last] + " contains"
+	if last > 0 {
+		files = strings.Join(paths[:last], ", ") + " and " + paths[last] + " contain"
+	}
+	output := "this command's output"
 	if host != "" {
 		output += " from " + host
 	}
 	return model.Problem{Pos: o.Pos, ID: o.ID, Note: true, Advice: model.Advice{
-		Message:    output + " that logoutput: false hides in the log is in " + model.ListPaths(paths),
+		Message:    files + " " + output + ", although logoutput is false",
 		Suggestion: "write sensitive: true to hide it there too, or remove logoutput",
 	}}
 }
