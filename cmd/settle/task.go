@@ -55,7 +55,7 @@ Examples:
     settle task build --force         although its inputs are unchanged
     settle task release --var tag=v2
     settle task test -- -run X        for a command with arguments
-    settle task --raw dump >dump.sql  with no secret hidden in the file
+    settle task --raw dump >dump.sql  the exact bytes, secrets included
 
 Exits as settle apply does.`
 }

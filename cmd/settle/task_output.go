@@ -29,23 +29,23 @@ func (a *app) directTaskOutput(o *publish.Options, call *task.Call) {
 	}
 	if isData {
 		isJob := p.InCI || publish.IsCI("auto") // with --ci none, the pipe may still be a runner's
-		p.Data = &joblog.Data{Console: a.err, MayBeLog: isJob && !isFile}
+		p.Alterations = &joblog.AlterationReporter{Console: a.err, MayBeLog: isJob && !isFile, IsFile: isFile}
 	}
 	if p.InCI && !isFile {
-		p.Guard = &joblog.Guard{}
+		p.Escaper = &joblog.CommandEscaper{}
 	}
 	a.taskOutput, o.Task, o.IsSummedUp = p, p, call.IsSummedUp
-	call.HasDamagedOutput = func() bool { return p.Data.Err() != nil }
+	call.HasDamagedOutput = func() bool { return p.Alterations.Err() != nil }
 	o.Out, o.Color, o.Columns = a.err.Stream, a.err.Color, a.err.Columns
 }
 
 // findDamagedOutput returns the failure of a task whose binary output settle has altered, or nil. It is the failure of the
 // call and not of the command, so that the next call does not repeat a deployment.
 func (a *app) findDamagedOutput() *exit.Refusal {
-	if a.taskOutput == nil || a.taskOutput.Data.Err() == nil {
+	if a.taskOutput == nil || a.taskOutput.Alterations.Err() == nil {
 		return nil
 	}
-	return &exit.Refusal{Code: exit.Failed, Err: a.taskOutput.Data.Err()}
+	return &exit.Refusal{Code: exit.Failed, Err: a.taskOutput.Alterations.Err()}
 }
 
 // isAboutUnselected reports whether w is a warning of the loader about a resource that the task has not selected.

@@ -10,16 +10,17 @@ import (
 // maxShellWords is how many words may precede the text of a shell, as in env bash -e -u -o pipefail -c.
 const maxShellWords = 12
 
-// CallsRead reports whether argv starts a shell whose text calls `read` on the shell's standard input, as a prompt does.
-// A `read` in a loop or a pipe, or with a redirected input, processes data and does not count. Scripts that the text
-// starts are not examined.
+// CallsRead reports whether argv starts a shell whose text calls `read` or `select` on the shell's standard input, as a prompt
+// does. A `read` in a loop, after a pipe, or with a redirected input processes data and does not count. Scripts that the
+// text starts are not examined.
 func CallsRead(argv []string) bool {
 	for at := 2; at < min(len(argv), maxShellWords); at++ {
 		variants, err := languagesOf(argv[:at])
 		if err != nil {
 			continue
 		}
-		return strings.Contains(argv[at], "read") && textCallsRead(argv[at], variants)
+		mayPrompt := strings.Contains(argv[at], "read") || strings.Contains(argv[at], "select")
+		return mayPrompt && textCallsRead(argv[at], variants)
 	}
 	return false
 }
@@ -48,10 +49,17 @@ func (s *readSearch) visit(node syntax.Node) bool {
 		return false
 	}
 	switch node := node.(type) {
-	case *syntax.WhileClause, *syntax.ForClause, *syntax.CoprocClause:
+	case *syntax.WhileClause, *syntax.CoprocClause:
+		return false
+	case *syntax.ForClause:
+		s.isFound = node.Select
 		return false
 	case *syntax.BinaryCmd:
-		return node.Op != syntax.Pipe && node.Op != syntax.PipeAll
+		if node.Op == syntax.Pipe || node.Op == syntax.PipeAll {
+			syntax.Walk(node.X, s.visit) // only the left side has the shell's input
+			s.isRedirected = false       // that side is a subshell
+			return false
+		}
 	case *syntax.Stmt:
 		if slices.ContainsFunc(node.Redirs, redirectsInput) {
 			call, _ := node.Cmd.(*syntax.CallExpr)

@@ -16,6 +16,8 @@ func TestCallsRead(t *testing.T) {
 		`[[ -n $x ]] || read -p '-u or not?' x <&0 || read x`: true,
 		`ask() { read -r x; }; ask`:                           true,
 		`cat a | sort; read x`:                                true,
+		`{ read a; echo "$a"; } | sort | cat`:                 true,
+		`{ exec <file; cat; } | cat; read x`:                  true,
 
 		`echo read; cat README # read`:            false,
 		`while read -r line; do read -r b; done`:  false,
@@ -47,6 +49,8 @@ func TestCallsReadFindsTheTextOfAShell(t *testing.T) {
 	}{
 		{[]string{"/bin/bash", "-euo", "pipefail", "-c", "read x"}, true},
 		{[]string{"env", "bash", "-ec", "read x", "name", "word"}, true},
+		{[]string{"bash", "-c", "select a in x y; do break; done"}, true},
+		{[]string{"bash", "-c", "echo 1 | select a in x y; do break; done"}, false},
 		{[]string{"sh", "-c", "echo $1", "sh", "read x"}, false},
 		{[]string{"sh", "script", "read x"}, false},
 		{[]string{"python3", "-c", "read"}, false},

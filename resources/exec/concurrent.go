@@ -44,6 +44,6 @@ func (c *command) decodeConcurrent(b *model.Body) {
 // withoutTerminal returns a copy of c that runs as if it were not interactive.
 func (c *command) withoutTerminal() *command {
 	plain := *c
-	plain.surroundings.IsInteractive, plain.isBatch = false, c.isBatch || c.surroundings.IsInteractive
+	plain.surroundings.IsInteractive, plain.declinesTerminal = false, c.declinesTerminal || c.surroundings.IsInteractive
 	return &plain
 }

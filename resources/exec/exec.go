@@ -49,30 +49,30 @@ type world struct{ Options }
 
 // command is one exec as declared.
 type command struct {
-	w          *world
-	argv       []string
-	arguments  []string // the end of argv, which text lacks
-	text       commandText
-	shell      bool
-	base       model.Base
-	cwd        string // "": the default
-	env        []pair
-	path       []string
-	returns    []int
-	unchanged  []int // codes out of returns; all of them for `unchanged: true`
-	guards     model.Guards
-	guardTexts []commandText // of guards.Commands
-	inputs     inputs
-	log        string
-	user       string
-	group      string
-	umask      *int
-	stdin      []byte
-	timeout    time.Duration
-	sensitive  bool
-	reboots    bool
-	isBatch    bool     // the manifest says `interactive: false`
-	undo       *undoing // nil without the property
+	w                *world
+	argv             []string
+	arguments        []string // the end of argv, which text lacks
+	text             commandText
+	shell            bool
+	base             model.Base
+	cwd              string // "": the default
+	env              []pair
+	path             []string
+	returns          []int
+	unchanged        []int // codes out of returns; all of them for `unchanged: true`
+	guards           model.Guards
+	guardTexts       []commandText // of guards.Commands
+	inputs           inputs
+	log              string
+	user             string
+	group            string
+	umask            *int
+	stdin            []byte
+	timeout          time.Duration
+	sensitive        bool
+	reboots          bool
+	declinesTerminal bool     // the manifest says `interactive: false`
+	undo             *undoing // nil without the property
 
 	surroundings model.Surroundings
 	undoneID     string // of a stored undo: the id of its resource

@@ -28,7 +28,7 @@ type Terminal func(ctx context.Context, id string, cmd model.Command, returns []
 // decodeInteractive reads `interactive`, and refuses the properties that it would ignore. It needs the decoded surroundings.
 func (c *command) decodeInteractive(b *model.Body) {
 	if !b.Bool("interactive") {
-		c.isBatch = b.Has("interactive")
+		c.declinesTerminal = b.Has("interactive")
 		return
 	}
 	c.surroundings.IsInteractive = true
@@ -75,7 +75,7 @@ func (c *command) usesTerminal() bool { return c.surroundings.IsInteractive && c
 
 // missesTerminal reports whether cmd would read an empty answer, although a person at settle's terminal could type one.
 func (c *command) missesTerminal(cmd *model.Command) bool {
-	if c.w.Terminal == nil || c.isBatch || c.undoneID != "" {
+	if c.w.Terminal == nil || c.declinesTerminal || c.undoneID != "" {
 		return false
 	}
 	return cmd.Stdin == nil && !cmd.InheritsStdin && shell.CallsRead(cmd.Argv)

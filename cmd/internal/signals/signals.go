@@ -109,8 +109,10 @@ func claimSignals() (caught chan os.Signal, release func()) {
 	}
 }
 
-// PassOn gives a signal to every claim, and reports whether there is one. A duplicate counts as handled, and only Keys
-// sees it, because the terminal shows whether a key was pressed again.
+// PassOn sends a signal to each channel of claimSignals. It returns false if nothing handles the signal.
+//
+// A duplicate is the copy of a signal that a wrapper such as npm run has forwarded. It counts as handled, but goes to no
+// channel. Keys gets duplicates too, because it can see on the terminal whether the user has pressed Ctrl-C again.
 func PassOn(by os.Signal, isDuplicate bool) bool {
 	claims.Lock()
 	defer claims.Unlock()

@@ -39,7 +39,7 @@ exit 3
 }
 
 func TestNoteBeforeAPromptWithoutATerminal(t *testing.T) {
-	const note = "note: exec#ask: it calls read, but has no terminal"
+	const note = "note: exec#ask: it calls read or select, but has no terminal"
 	d := startDesk(t, `
 - ask: {command: 'echo asking; read -r name; test -e tried || ! touch tried', tries: 2}
 - batch: {command: 'read -r name || true', interactive: false}
@@ -52,7 +52,7 @@ func TestNoteBeforeAPromptWithoutATerminal(t *testing.T) {
 		t.Errorf("want one note before the output:\n%s", screen)
 	}
 	d.runs("settle apply -q --only ask")
-	d.sees(note, "interactive: true", "exit=0")
+	d.sees(note, "interactive: true", "or stdin if", "exit=0")
 	d.runs("settle task batch fed loop typed && echo x | settle task ask && CI=true settle task ask && settle plan")
 	if screen := d.sees("exit=0"); strings.Contains(screen, "calls read") {
 		t.Errorf("want no note:\n%s", screen)
@@ -67,7 +67,7 @@ func TestRedirectedOutputOfAnInteractiveTask(t *testing.T) {
 	d.sees("note: exec#text: settle has altered its standard output", "exit=0")
 	d.has("got", "a ***\n")
 	d.runs("settle task binary >got")
-	d.sees("settle: exec#binary: settle has damaged its binary output", "exit=1")
+	d.sees("settle: exec#binary: its binary output is corrupt", "exit=1")
 	d.runs("settle task --raw binary >got")
 	d.sees("exit=0")
 	d.has("got", "\x00correct-horse")

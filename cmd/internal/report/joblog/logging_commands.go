@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"sync/atomic"
+
+	"github.com/settle-cm/settle/model"
 )
 
 // LoggingCommands disables the logging commands of Azure Pipelines and TeamCity. These services obey such a command
@@ -23,6 +25,12 @@ func (l *LoggingCommands) Escape(text []byte) []byte {
 	return text
 }
 
+const bracketPrefix = "##["
+
+// formattingCommand matches a command of Azure such as ##[group]. It needs a plausible name, because random bytes contain
+// bracketPrefix every few megabytes.
+var formattingCommand = model.Pattern(`##(\[[A-Za-z][\w.-]{3,31}[ \]])`)
+
 // escapeData is Escape for a task's standard output. It leaves ##[ as it is unless a name follows. l may be nil.
 func (l *LoggingCommands) escapeData(text []byte) []byte {
 	if l == nil {
@@ -30,9 +38,11 @@ func (l *LoggingCommands) escapeData(text []byte) []byte {
 	}
 	size := len(text)
 	for _, prefix := range l.Prefixes {
-		if prefix == bracketPrefix {
-			text = escapeBracketCommands(text, `#\u0023`)
-		} else if bytes.Contains(text, []byte(prefix)) {
+		switch {
+		case !bytes.Contains(text, []byte(prefix)):
+		case prefix == bracketPrefix:
+			text = formattingCommand().ReplaceAll(text, []byte(`#\u0023$1`))
+		default:
 			text = escapePrefix(text, prefix)
 		}
 	}

@@ -19,10 +19,10 @@ type Passthrough struct {
 	IsOneFile bool                 // Console and Stdout are the same terminal, file or pipe
 	IsNamed   func(id string) bool // reports whether a command is named, or a member of a named group
 
-	IsRaw bool   // --raw: Stdout gets the exact bytes
-	InCI  bool   // the job log shows everything but the standard output of the named commands
-	Data  *Data  // nil unless Stdout is a file or a pipe of its own
-	Guard *Guard // nil unless a CI runner may read Stdout
+	IsRaw       bool                // --raw: Stdout gets the exact bytes
+	InCI        bool                // the job log shows everything but the standard output of the named commands
+	Alterations *AlterationReporter // nil unless Stdout is a file or a pipe of its own
+	Escaper     *CommandEscaper     // nil unless a CI runner may read Stdout
 
 	Quiet       bool        // announce nothing, and show only the output of the named commands
 	StripColors bool        // remove the colours from lines with a prefix

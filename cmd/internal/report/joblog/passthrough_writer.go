@@ -22,7 +22,7 @@ type writer struct {
 	filters    []func(chunk []byte, end bool) []byte
 	split      func(chunk []byte, end bool) // appends to lines
 	lines      []byte
-	comparison *comparison // nil unless the stream goes to Passthrough.Data
+	comparison *comparison // nil unless the stream goes to Passthrough.Alterations
 }
 
 func (p *Passthrough) newWriter(a *shownAttempt, u *usage, prefix string, emit emitter) *writer {
@@ -34,7 +34,7 @@ func (p *Passthrough) newWriter(a *shownAttempt, u *usage, prefix string, emit e
 // appendLine appends a line with its prefix. An annotation gets none, because GitHub would not recognise it.
 func (p *Passthrough) appendLine(lines []byte, prefix string, line []byte) []byte {
 	line = p.Secrets.RedactLine(line)
-	if p.Guard != nil && p.Guard.System == "github" {
+	if p.Escaper != nil && p.Escaper.System == "github" {
 		if annotation, ok := render.PassAnnotation(string(line)); ok {
 			return append(lines, annotation...)
 		}
@@ -79,20 +79,20 @@ func (p *Passthrough) newStdoutStream(a *shownAttempt, mustFinish bool) model.St
 	var c comparison
 	stream := model.StdoutStream{HasStderr: p.IsOneFile}
 	w := p.newStdoutWriter(a, &c)
-	if p.Data != nil {
+	if p.Alterations != nil {
 		w.comparison, stream.Original = &c, c.addOriginal
 	}
 	stream.Write = func(chunk []byte, end bool) bool {
 		w.write(chunk, end)
 		if end {
-			p.Data.check(a.id, &c)
+			p.Alterations.check(a.id, &c)
 		}
 		return wantsMore()
 	}
 	return stream
 }
 
-// newStdoutWriter returns the writer for Stdout. It records in c whether Guard has altered the text.
+// newStdoutWriter returns the writer for Stdout. It records in c whether CommandEscaper has altered the text.
 func (p *Passthrough) newStdoutWriter(a *shownAttempt, c *comparison) *writer {
 	u, prefix, emit := &a.stdout, escape.Text(a.id)+" | ", emitter(p.emitToStdout)
 	if p.IsOneFile {
@@ -101,15 +101,20 @@ func (p *Passthrough) newStdoutWriter(a *shownAttempt, c *comparison) *writer {
 	w := p.newWriter(a, u, prefix, func(text []byte, hasPrefix bool) {
 		p.stdoutMu.Lock()
 		defer p.stdoutMu.Unlock()
-		if p.Guard != nil { // after the prefix is added, which drops colours and so may join the halves of a command
+		if p.Escaper != nil { // after the prefix is added, which drops colours and so may join the halves of a command
 			size := len(text)
-			text = p.Guard.filter(text)
+			text = p.Escaper.filter(text)
 			c.isEscaped = c.isEscaped || len(text) != size
 		}
 		emit(text, hasPrefix)
+		if p.Escaper != nil && !hasPrefix { // Stdout may be data, so it keeps its colours, and Console gets a copy
+			if annotations := p.Escaper.listColoredAnnotations(text); len(annotations) > 0 {
+				p.Console.WriteCommand(annotations)
+			}
+		}
 	})
-	if p.Guard != nil {
-		w.filters = append(w.filters, p.Guard.newLineFilter())
+	if p.Escaper != nil {
+		w.filters = append(w.filters, p.Escaper.newLineFilter())
 	}
 	return w
 }
@@ -127,7 +132,7 @@ func (p *Passthrough) emitToStdout(text []byte, hasPrefix bool) {
 func (p *Passthrough) newConsoleEmitter(to *terminal.Stream) emitter {
 	return func(text []byte, hasPrefix bool) {
 		if hasPrefix {
-			p.Console.WriteCommand(text) // Write would escape the annotations that Guard has left
+			p.Console.WriteCommand(text) // Write would escape the annotations that CommandEscaper has left
 		} else {
 			p.Console.PrintRaw(to, text)
 		}
@@ -143,17 +148,17 @@ func (p *Passthrough) writeRaw(chunk []byte) {
 	}
 }
 
-// ConnectInteractive applies --raw or Data to a named command that has the terminal, but whose standard output is
+// ConnectInteractive applies --raw or AlterationReporter to a named command that has the terminal, but whose standard output is
 // redirected. It returns the writer for the redacted output, and a function to call when the command has ended.
 func (p *Passthrough) ConnectInteractive(id string, cmd *model.Command) (stdout io.Writer, finish func()) {
 	switch {
 	case p.IsRaw:
 		cmd.Stdout = &model.StdoutStream{Original: p.writeRaw}
 		return io.Discard, func() {}
-	case p.Data == nil:
+	case p.Alterations == nil:
 		return p.Stdout, func() {}
 	}
 	c := &comparison{}
 	cmd.Stdout = &model.StdoutStream{Original: c.addOriginal}
-	return io.MultiWriter(&c.redacted, p.Stdout), func() { p.Data.check(id, c) }
+	return io.MultiWriter(&c.redacted, p.Stdout), func() { p.Alterations.check(id, c) }
 }

@@ -4,7 +4,7 @@
 // A [Recorder] runs on the same machine as the commands. It decides which output is shown, and turns it into
 // runinfo.LogEntry values. A [Printer] writes these entries to standard error. Package publish connects the two, directly
 // or over ssh. settle task uses a [Passthrough] in place of both; in CI, only for the standard output of the named
-// commands, which a [Guard] then makes safe for the runner.
+// commands, which a [CommandEscaper] then makes safe for the runner.
 package joblog
 
 import (

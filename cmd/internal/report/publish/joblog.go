@@ -53,8 +53,9 @@ func (p *Publisher) startCommand(n int, start model.CommandStart) func(chunk []b
 // noteEmptyAnswer says once, also under -q, that a command which is about to start will not wait for an answer.
 func (p *Publisher) noteEmptyAnswer(id string) {
 	if _, isNoted := p.unanswered.LoadOrStore(id, true); !isNoted {
-		p.Err.PrintText("note: " + escape.Text(id) + ": it calls read, but has no terminal, so the answer is empty; " +
-			"write interactive: true to type one, or interactive: false to silence this note")
+		p.Err.PrintText("note: " + escape.Text(id) + ": it calls read or select, but has no terminal, so the answer is empty; " +
+			"write interactive: true to type one, or stdin if the command needs sensitive, logoutput, user or group; " +
+			"interactive: false silences this note")
 	}
 }
 

@@ -95,9 +95,11 @@ func (p Progress) Inform(message string) {
 	}
 }
 
-// Explain prints a line without a log level, unless it is empty or the run has --quiet.
+// Explain prints a line without a log level, unless it is empty. Under --quiet, it does so only if the standard output of a
+// task is captured, because a script would otherwise get an empty value without a reason.
 func (p Progress) Explain(line string) {
-	if line != "" && !p.Quiet {
+	isCaptured := p.Task != nil && p.Task.Alterations != nil
+	if line != "" && (!p.Quiet || isCaptured) {
 		p.Err.PrintText(escape.Text(p.redactForPeople(line)))
 	}
 }

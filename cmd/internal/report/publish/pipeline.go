@@ -83,9 +83,9 @@ func (p *Pipeline) EscapeJSON(doc []byte) []byte {
 	return doc
 }
 
-// end is called when all manifests have been run. Annotations follow a report in
-// text form on standard output. With other formats they go to standard error, and so
-// they do after a fence: the runner reads the two streams in any order, and may still be inside it.
+// end writes GitHub's annotations and job summary, after all manifests have run. If isOnStdout is set, the text report is on
+// standard output, and print appends the annotations to it. Otherwise they go to standard error. They also go there if
+// settle has written stop-commands lines: the runner reads the two streams in any order, and could still ignore commands.
 func (p *Pipeline) end(reports []model.Report, summary func() []byte, isOnStdout bool, print func([]byte)) {
 	if p.system != "github" {
 		return

@@ -1,6 +1,7 @@
 package publish
 
 import (
+	"bytes"
 	"os"
 	"slices"
 
@@ -12,17 +13,14 @@ import (
 // prepareTask connects p.Task to the pipeline.
 func (p *Publisher) prepareTask() {
 	p.Err.ReplaceFence()
-	if g := p.Task.Guard; g != nil {
-		g.System, g.Logging, g.Redact = p.pipeline.system, p.Logging, p.redactForPeople
+	if e := p.Task.Escaper; e != nil {
+		e.System, e.Logging, e.Redact = p.pipeline.system, p.Logging, p.redactForPeople
 	}
 }
 
 // startTaskCommand is startCommand for settle task.
 func (p *Publisher) startTaskCommand(n int, start model.CommandStart) func(chunk []byte, end bool) {
-	// Declared secrets and masks are replaced first. So if a token is user:SECRET@host, the output has user:***@host.
-	for _, token := range redact.ListEnvironSecrets(slices.Concat(os.Environ(), start.Environ)) {
-		p.EnvironSecrets.Add(p.redact(token))
-	}
+	start.ConnectStdout = p.hidePartlyHiddenTokens(start)
 	r := &p.run.Manifest.Resources[n]
 	isCloser := r.Pair != nil && r.Pair.Closer == r.ID()
 	if !p.JobLog.InCI {
@@ -34,6 +32,29 @@ func (p *Publisher) startTaskCommand(n int, start model.CommandStart) func(chunk
 	start.ConnectStdout = p.watchStdout(n, start.ConnectStdout)
 	p.Task.Start(r.ID(), start, isCloser)
 	return writeLog
+}
+
+// hidePartlyHiddenTokens adds the partly hidden form of each secret environment variable to p.EnvironSecrets. Declared secrets
+// and masks are replaced first, so if a token is user:SECRET@host, the output has user:***@host. The command may add a mask,
+// so the returned ConnectStdout repeats the step before each chunk with ***.
+func (p *Publisher) hidePartlyHiddenTokens(start model.CommandStart) func(model.StdoutStream) {
+	tokens := redact.ListEnvironSecrets(slices.Concat(os.Environ(), start.Environ))
+	addTokens := func() {
+		for _, token := range tokens {
+			p.EnvironSecrets.Add(p.redact(token))
+		}
+	}
+	addTokens()
+	return func(stream model.StdoutStream) {
+		write := stream.Write
+		stream.Write = func(chunk []byte, end bool) bool {
+			if bytes.Contains(chunk, []byte("***")) {
+				addTokens()
+			}
+			return write(chunk, end)
+		}
+		start.ConnectStdout(stream)
+	}
 }
 
 // watchStdout wraps connect so that standard output counts as a sign of life of resource n. Unless that stream is certainly
@@ -55,12 +76,15 @@ func (p *Publisher) watchStdout(n int, connect func(model.StdoutStream)) func(mo
 	}
 }
 
-// isTerseTask reports whether the text leaves out what the user of a task runner does not need to read.
-func (p *Publisher) isTerseTask() bool { return p.Task != nil && !p.JobLog.InCI && !p.Verbose }
+// showsDetails reports whether the text of a task is complete, as it is in a job log and with --verbose.
+func (p *Publisher) showsDetails() bool { return p.JobLog.InCI || p.Verbose }
+
+// isTerseTask reports whether settle task runs commands, and omits the rows and the summary of those that succeed.
+func (p *Publisher) isTerseTask() bool { return p.Task != nil && !p.showsDetails() }
 
 // omitUnselected returns the warnings that the text shows. An alert stays, because it may not appear again.
 func (p *Publisher) omitUnselected(warnings []model.Problem) []model.Problem {
-	if p.IsUnselected == nil || !p.isTerseTask() {
+	if p.IsUnselected == nil || p.showsDetails() {
 		return warnings
 	}
 	return slices.DeleteFunc(slices.Clone(warnings), func(w model.Problem) bool { return !w.IsAlert && p.IsUnselected(w) })

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"iter"
 	"strings"
+	"unicode"
 
 	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/report/escape"
@@ -187,7 +188,7 @@ func HasCommand(text []byte) bool {
 		return false
 	}
 	for line := range runnerLines(text) {
-		if bytes.HasPrefix(bytes.TrimSpace(line), []byte("::")) {
+		if bytes.HasPrefix(TrimIndent(line), []byte("::")) {
 			return true
 		}
 	}
@@ -211,22 +212,57 @@ func runnerLines(text []byte) iter.Seq[[]byte] {
 	}
 }
 
-// EscapeCommands returns a text in which GitHub finds no command.
+// TrimIndent removes what the runner ignores before a command: white space, and a byte order mark.
+func TrimIndent(line []byte) []byte {
+	return bytes.TrimLeftFunc(line, func(c rune) bool { return unicode.IsSpace(c) || c == '\uFEFF' })
+}
+
+// EscapeCommands returns a text in which GitHub finds no command, whatever its name. It is for text that people read.
 func EscapeCommands(text []byte) []byte {
 	if !HasCommand(text) {
 		return text
 	}
-	var b bytes.Buffer
-	for line := range runnerLines(text) {
-		if rest := bytes.TrimSpace(line); bytes.HasPrefix(rest, []byte("::")) {
-			at := bytes.Index(line, rest)
-			b.Write(line[:at])
-			b.WriteString(`\x3a`)
-			line = line[at+1:]
-		}
-		b.Write(bytes.ReplaceAll(line, []byte("##["), []byte(`#\x23[`)))
+	return bytes.ReplaceAll(escapeColons(text, func([]byte) bool { return true }), []byte("##["), []byte(`#\x23[`))
+}
+
+// The commands that GitHub's runner registers. act knows a subset. Neither runs a command with another name.
+const (
+	annotationNames = `error|warning|notice`
+	controlNames    = `add-mask|add-matcher|add-path|debug|echo|endgroup|group|internal-set-repo-path|remove-matcher|` +
+		`save-state|set-env|set-output|stop-commands`
+)
+
+var (
+	annotationCommand = model.Pattern(`^::(?:` + annotationNames + `)(?: .*)?::`)
+	// A line without its line feed may still get the second ::. For act, a carriage return does not end the line.
+	colonCommand   = model.Pattern(`(?i)^::(?:` + controlNames + `)(?:::| .*(?:::|$))`)
+	bracketCommand = model.Pattern(`(?i)##(\[(?:` + controlNames + `|` + annotationNames + `)[ \]])`)
+)
+
+// EscapeKnownCommands is EscapeCommands for text that may be data, such as CSS or C++. It escapes only what a runner would
+// execute, and leaves the annotations that begin with ::.
+func EscapeKnownCommands(text []byte) []byte {
+	if bytes.Contains(text, []byte("##[")) {
+		text = bracketCommand().ReplaceAll(text, []byte(`#\x23$1`))
 	}
-	return b.Bytes()
+	return escapeColons(text, colonCommand().Match)
+}
+
+// escapeColons replaces the first colon of each line that begins with ::, if isCommand accepts the text from that colon on.
+func escapeColons(text []byte, isCommand func(rest []byte) bool) []byte {
+	if !bytes.Contains(text, []byte("::")) {
+		return text
+	}
+	escaped, end := make([]byte, 0, len(text)), 0
+	for line := range runnerLines(text) {
+		end += len(line)
+		if rest := TrimIndent(line); bytes.HasPrefix(rest, []byte("::")) && isCommand(text[end-len(rest):]) {
+			escaped = append(append(escaped, line[:len(line)-len(rest)]...), `\x3a`...)
+			line = rest[1:]
+		}
+		escaped = append(escaped, line...)
+	}
+	return escaped
 }
 
 // EscapeCommandsJSON is EscapeCommands for a JSON document. Its value stays the

@@ -40,11 +40,7 @@ func PassAnnotation(line string) (command []byte, ok bool) {
 		return nil, false
 	}
 	line = strings.TrimLeft(escape.StripColors(line), " \t")
-	rest, isCommand := strings.CutPrefix(line, "::")
-	head, _, isComplete := strings.Cut(rest, "::")
-	name, _, _ := strings.Cut(head, " ")
-	isAnnotation := name == "error" || name == "warning" || name == "notice"
-	if !isCommand || !isComplete || !isAnnotation {
+	if !annotationCommand().MatchString(line) {
 		return nil, false
 	}
 	return []byte(escape.Line(line) + "\n"), true

@@ -8,7 +8,8 @@ func isPlainSuccess(o *model.ResourceReport) bool {
 	return o.Status == model.Changed || o.Status == model.Stable && !isWithheld
 }
 
-// omitsSummary reports whether the summary of a task would say nothing that the reader lacks.
+// omitsSummary reports whether to leave out the summary line of a task. That is so if the line would count no resource, or,
+// with OmitsSuccess, only successes. A summary with owed refreshes or health checks is always printed.
 func (t *textReport) omitsSummary(r *model.Report) bool {
 	switch {
 	case !r.IsTask || owedText(r)+checkCounts(r) != "":
