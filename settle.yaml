@@ -18,12 +18,12 @@ resources:
           command: '"$(go env GOROOT)/bin/gofmt" -w .bench .ci .packaging cmd manifests model providers resources testdata'
           concurrent: true
       - quick:
-          description: Run the quick tier; flags and packages follow --
+          description: Run the quick tier; words after -- replace ./...
           command: go test -short "$@"
           arguments: [./...]
           concurrent: true
       - test:
-          description: Run the usual tier; flags and packages follow --
+          description: Run the usual tier; words after -- replace ./...
           command: go test -vet=off "$@"
           arguments: [./...]
           concurrent: true
@@ -41,7 +41,7 @@ resources:
           command: SETTLE_LONG_TESTS=1 go test ./cmd/settle/... ./cmd/internal/report/render ./manifests -update
           concurrent: true
       - bench:
-          description: Run the benchmark; its flags follow --
+          description: Run the benchmark; give its flags after --
           command: CGO_ENABLED=0 go run ./.bench "$@"
           arguments: []
           concurrent: true

@@ -14,6 +14,7 @@ type Command struct {
 	Path            []string      // absolute directories to search for a bare Argv[0], in order
 	Stdin           []byte        // nil: the null device
 	InheritsStdin   bool          // if Stdin is nil, the process gets settle's standard input in place of the null device
+	KeepsStdinOpen  bool          // if Stdin is nil, the process gets a pipe without data that stays open while it runs
 	Timeout         time.Duration // from the start of the process; 0: no limit
 	Grace           time.Duration // between TERM and KILL
 	InterruptLeader bool          // a timeout or cancel first sends INT to the leader alone, and TERM to the group after Grace

@@ -348,7 +348,7 @@ func refuseUnfilled(v *schema.Vocabulary, body *model.Body, uses []model.ValueUs
 			check(word, value)
 		}
 	}
-	if p := v.For(model.ForCommand); p != nil && !body.Has(p.Name) {
+	if p := v.For(model.ForCommand); p != nil && !body.Has(p.Name) && !body.Footprint.IsGroup {
 		check("", body.Named)
 	}
 }

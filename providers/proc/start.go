@@ -78,7 +78,7 @@ func (p *process) spawn(ctx context.Context, c *model.Command, program string) e
 	if c.InheritsStdin {
 		read = syscall.Stdin
 	}
-	if c.Stdin != nil {
+	if c.Stdin != nil || c.KeepsStdinOpen {
 		if read, p.stdin, err = newPipe(); err != nil {
 			p.stdin = -1
 			return newStartError(program, err)

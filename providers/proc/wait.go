@@ -40,6 +40,9 @@ func (p *process) waitEvent(until time.Time) {
 		onRoom:   {fd: int32(p.stdin), events: pollOut},
 		onExit:   {fd: -1, events: pollIn},
 	}
+	if p.unsent == nil { // Command.KeepsStdinOpen
+		fds[onRoom].fd = -1
+	}
 	if !p.exited {
 		fds[onExit].fd = int32(p.pidfd)
 	}

@@ -73,7 +73,7 @@ func (c *command) findShellConflict(b *model.Body) (message, suggestion string) 
 	text := c.argv[len(c.argv)-1]
 	uses := slices.Repeat([]model.Placeholder{{Text: "a; b", Expr: allArguments}}, strings.Count(text, allArguments))
 	if len(uses) == 0 {
-		return "the text has no " + allArguments + ", so it would ignore the words",
+		return "the text has no " + allArguments + ", so words could be lost",
 			"write " + allArguments + " where they belong, with the quotes"
 	}
 	if _, _, err := c.fill(b.Texts("shell"), strings.ReplaceAll(text, allArguments, model.PlaceholderByte), uses); err != nil {

@@ -22,7 +22,9 @@ func (c *command) decodeConcurrent(b *model.Body) {
 		return
 	}
 	c.unchanged, b.Footprint.IsConcurrent = c.returns, true
-	unchanged, hasUnchanged := b.Values["unchanged"]
+	if unchanged, isSet := b.Values["unchanged"]; isSet && !unchanged.Default && !unchanged.Bool {
+		b.Refuse("concurrent", "it implies unchanged: true", "drop unchanged")
+	}
 	for _, p := range []struct {
 		name  string
 		isSet bool
@@ -33,7 +35,6 @@ func (c *command) decodeConcurrent(b *model.Body) {
 		{"closes", b.Has("closes")},
 		{"reboots", c.reboots},
 		{"refreshonly", c.guards.RefreshOnly},
-		{"another value of unchanged", hasUnchanged && !unchanged.Default && !unchanged.Bool},
 	} {
 		if p.isSet {
 			b.Refuse("concurrent", "the state does not record a concurrent command, so it cannot have "+p.name, "drop one of them")

@@ -182,6 +182,8 @@ func (c *command) process(who account, argv []string, tag string) model.Command 
 
 // Run runs the command once.
 func (c *command) Run(ctx context.Context, stage model.Stage) (model.Effect, error) {
+	// Watchers such as esbuild end when their input ends. Other commands, such as rg, would wait for data from a pipe.
+	keepsStdinOpen := stage.HasNoTerminal && c.surroundings.IsInteractive && c.w.Terminal != nil && !stage.InheritsStdin
 	if stage.HasNoTerminal {
 		c = c.withoutTerminal()
 	}
@@ -208,7 +210,7 @@ func (c *command) Run(ctx context.Context, stage model.Stage) (model.Effect, err
 		return model.Effect{Notes: outputs.alerts, Alerts: outputs.alerts}, err
 	}
 	start := func(cmd model.Command) (model.Exit, error) {
-		cmd.Started, cmd.InheritsStdin = stage.Started, stage.InheritsStdin
+		cmd.Started, cmd.InheritsStdin, cmd.KeepsStdinOpen = stage.Started, stage.InheritsStdin, keepsStdinOpen
 		c.connectOutput(&cmd, stage)
 		return c.startOwn(ctx, cmd)
 	}

@@ -21,6 +21,7 @@ func (r *run) collect(ctx context.Context) {
 	r.show.Inform(r.l.Manifest.PostMessage)
 	report.Resources, report.Times = r.show.ReportResources(r.results), r.show.Times()
 	r.positions.fill(r.last.Schedule, report.Resources)
+	r.showChecksAsCommands(report.Resources)
 	var err error
 	report.LeftBehind, err = r.last.Finish(ctx, r.results)
 	r.warnOfOrphanedRefreshes()

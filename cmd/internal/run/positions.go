@@ -32,13 +32,21 @@ func newPositionKey(s *schedule.Schedule, n int) positionKey {
 	return key
 }
 
-// add numbers the resources of one walk. decisions has a result for each node of s.Manifest.
-func (p *positions) add(s *schedule.Schedule, decisions []model.Result) {
+// add numbers the resources of one walk. decisions has a result for each node of s.Manifest. The ids in tail come last.
+func (p *positions) add(s *schedule.Schedule, decisions []model.Result, tail map[string]bool) {
 	if p.byKey == nil {
 		p.byKey = make(map[positionKey]position, len(decisions))
 	}
 	plan := &model.Plan{Manifest: s.Manifest, Done: s.Input.Done, Later: s.ListLater()}
+	var early, late []int
 	for _, n := range engine.ListOrder(plan) {
+		if tail[s.Manifest.Resources[n].ID()] {
+			late = append(late, n)
+		} else {
+			early = append(early, n)
+		}
+	}
+	for _, n := range append(early, late...) {
 		reported := n
 		if s.Nodes[n].Kind == schedule.KindPurge { // it has the row of its directory
 			reported = s.RemovalAt(n).Dir

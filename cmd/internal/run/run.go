@@ -223,7 +223,7 @@ func (r *run) walk(ctx context.Context, s *schedule.Schedule) {
 	r.last = walk.New(r.scope, s, opts)
 	r.results, r.err = r.last.Run(ctx, r.err)
 	if r.Mode == mode.Plan {
-		r.positions.add(s, r.last.Decisions)
+		r.positions.add(s, r.last.Decisions, r.predictTail())
 	}
 	r.usedTags += 2 * len(s.Manifest.Resources) // a second try has a tag of its own
 }

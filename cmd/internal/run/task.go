@@ -4,8 +4,10 @@ import (
 	"context"
 	"slices"
 
+	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/run/schedule"
 	"github.com/settle-cm/settle/cmd/internal/run/task"
+	"github.com/settle-cm/settle/model"
 )
 
 // noteSelection adds the notes about the named commands and groups. A task prints them at once, also under --quiet.
@@ -26,7 +28,7 @@ func (r *run) noteSelection() {
 
 // takeTurns walks the turns of settle task, until one does not succeed. Afterwards r.results and r.last describe all turns.
 func (r *run) takeTurns(ctx context.Context) {
-	r.turns = task.NewTurns(r.Task, r.scope)
+	r.turns = task.NewTurns(r.Task, r.scope, r.show.Explain)
 	for i := range r.Task.Turns {
 		if i > 0 && r.state.locked != nil {
 			r.state.Memory = r.state.replay()
@@ -57,4 +59,22 @@ func (r *run) collectTurns(ctx context.Context) {
 	all := r.newScheduleInput()
 	all.Unread = nil // this pass only collects the results, so it waits for no fact
 	r.walk(ctx, schedule.New(all))
+}
+
+// predictTail returns the commands of the current walk that settle task would start after it has released the lock.
+func (r *run) predictTail() map[string]bool {
+	if !r.isInTurn {
+		return nil
+	}
+	return r.turns.PredictTail()
+}
+
+// showChecksAsCommands makes --dry-run say "would run" for a command with `unchanged: true` or `concurrent`, because the user
+// has asked what the call runs.
+func (r *run) showChecksAsCommands(rows []model.ResourceReport) {
+	for n := 0; r.Task != nil && r.Mode == mode.Plan && n < len(rows); n++ {
+		if rows[n].Action == model.ActionCheck {
+			rows[n].Action = r.results[n].Action
+		}
+	}
 }

@@ -36,7 +36,10 @@ func (r *run) openUnlocked(ctx context.Context, store journal.Store) *runState {
 	if err != nil || r.Task.Blocker != "" && !task.IsNestedIn(snap.Active) { // a git hook may name a command that is up to date
 		return nil
 	}
-	if r.Task.Blocker = ""; needsAttention(store, snap) {
+	if r.Task.Blocker = ""; needsLockedRun(store, snap) {
+		return nil
+	}
+	if snap.Active == nil && r.Task.MayNeedLockLater(r.l.Whole) {
 		return nil
 	}
 	memory := snap.Memory()
@@ -53,15 +56,15 @@ func (r *run) openUnlocked(ctx context.Context, store journal.Store) *runState {
 func (r *run) findNamedUnderLock() string {
 	for n := range r.l.Manifest.Resources {
 		c := &r.l.Manifest.Resources[n]
-		if r.Task.IsNamed(c.ID()) && !c.Footprint.IsGroup && !task.IsConcurrent(r.l.Whole, c) {
+		if r.Task.IsNamed(c.ID()) && !c.Footprint.IsGroup && !task.NeedsNoLock(r.l.Whole, c) {
 			return c.ID()
 		}
 	}
 	return ""
 }
 
-// needsAttention reports whether a run under the lock would refuse the state, or would have to repair it first.
-func needsAttention(store journal.Store, snap *journal.Snapshot) bool {
+// needsLockedRun reports whether a run under the lock would refuse the state, or would have to repair it first.
+func needsLockedRun(store journal.Store, snap *journal.Snapshot) bool {
 	pause, unread := store.Paused(time.Now())
 	if errors.Join(unread, store.FindUntrusted()) != nil || pause != nil || snap.Outdated != nil {
 		return true
@@ -84,7 +87,7 @@ func (r *run) findBlocker(ctx context.Context, store journal.Store, memory *mode
 		}
 	}
 	preview := func(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {
-		if task.IsConcurrent(r.l.Whole, t.Resource) {
+		if task.NeedsNoLock(r.l.Whole, t.Resource) {
 			return model.Result{ID: t.ID, Status: model.Stable}, nil
 		}
 		return engine.Preview(ctx, t)
@@ -112,7 +115,7 @@ func (r *run) dropState(memory model.Memory) *runState {
 // adviseOnLock returns the end of the refusal for a lock that holder has.
 func (r *run) adviseOnLock(holder *journal.Holder) string {
 	if task.IsNestedIn(holder) {
-		return "\n" + r.Task.AdviseNested(holder)
+		return "\n" + r.Task.AdviseNested(r.l.Whole, holder)
 	}
 	advice := state.SuggestLockTimeout(r.LockTimeout)
 	if more := task.AdviseOnHolder(r.l.Whole, holder); more != "" {

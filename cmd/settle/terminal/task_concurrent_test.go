@@ -45,3 +45,19 @@ func TestANoteSaysWhyTheSecondServerWaits(t *testing.T) {
 	d.presses("C-c")
 	d.sees("exit=130")
 }
+
+// cat stands for a watcher that ends with its input.
+func TestOnlyAnInteractiveWatcherKeepsItsInput(t *testing.T) {
+	d := startDesk(t, `
+- dev:css: {command: 'echo $$ >css && echo css watches && exec cat', concurrent: true, interactive: true}
+- dev:js: {command: 'until [ -s css ]; do sleep 0.01; done; cat', concurrent: true}
+- dev: {steps: ["dev:*"]}`)
+	d.runs("settle task dev")
+	d.sees("css watches", "exec#dev:js has ended")
+	if !d.isRunning("css") {
+		t.Fatal("the interactive watcher has ended before Ctrl-C")
+	}
+	d.presses("C-c")
+	d.sees("exit=130")
+	d.hasEnded("css")
+}

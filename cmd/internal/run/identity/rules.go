@@ -285,8 +285,10 @@ func (j *ruleInput) hasRival() bool {
 	return !j.Adopt && !j.isSameProject()
 }
 
-// separateCheckouts is the advice for two checkouts on a workstation. A host of an inventory needs its name.
-const separateCheckouts = "if they are checkouts of one project, remove the key name: each then has its own state"
+// separateCheckouts is the advice for two checkouts on a workstation, when no work is left that a new state would lose.
+// A host of an inventory needs its name.
+const separateCheckouts = "if they are checkouts of one project that deploys nothing, remove the key name: " +
+	"each then has its own state and lock"
 
 func (j *ruleInput) findSameName() *Finding {
 	if !j.hasRival() {
@@ -301,7 +303,7 @@ func (j *ruleInput) findSameName() *Finding {
 		}
 	}
 	f := NewSameName(j.Manifest.Name, j.State.SameNameFile, false)
-	if j.Host.Name == "" {
+	if j.Host.Name == "" && !j.State.HasWork {
 		f.Suggestion = separateCheckouts
 	}
 	return f
@@ -313,7 +315,7 @@ func (j *ruleInput) refuseTask(id string) *Finding {
 	rival := j.State.SameNameFile
 	return newFinding(RefusesApply, exit.Unwritten,
 		describeRival(j.Manifest.Name, rival)+", and "+cmp.Or(id, "this task")+" could disturb the work that is left there",
-		"finish that work in its own directory first: settle owed "+shelltext.Quote(rival)+" lists it; or, "+separateCheckouts)
+		"finish that work in its own directory first: settle owed "+shelltext.Quote(rival)+" lists it")
 }
 
 func describeRival(name, rival string) string {

@@ -55,8 +55,8 @@ func notePaths(p *scope.Project) (notes []model.Problem) {
 		dir := r.Spec.About().Cwd
 		for _, word := range words {
 			if path := respell(word, dir); path != "" {
-				message := "it runs in " + dir + ", where " + shelltext.Quote(word) + " is another path"
-				return append(notes, newNote(r, message, "for the path in this directory, write "+shelltext.Quote(path)))
+				message := "it runs in " + dir + ", and reads " + shelltext.Quote(word) + " from there"
+				return append(notes, newNote(r, message, "for the file in your directory, write "+shelltext.Quote(path)))
 			}
 		}
 	}

@@ -16,7 +16,7 @@ import (
 // AdmitGroups refuses a group that the run would report as a success without running what it names.
 func (c *Call) AdmitGroups(p *scope.Project) *exit.Refusal {
 	selected := p.Manifest.ListIDs()
-	for _, group := range listSelectedGroups(p, selected) {
+	for _, group := range slices.Backward(listSelectedGroups(p, selected)) { // an outer group precedes its items
 		if group.Footprint.Steps != nil {
 			if refused := c.admitSteps(group); refused != nil {
 				return refused
@@ -24,7 +24,7 @@ func (c *Call) AdmitGroups(p *scope.Project) *exit.Refusal {
 			continue
 		}
 		leftOut, isEmpty := listLeftOut(p.Whole, group, selected)
-		if leftOut != nil && isEmpty && c.namesNonEmpty(group) {
+		if leftOut != nil && isEmpty && c.mustHaveMembers(group) {
 			return exit.Refuse(exit.Invalid, "%s: %s would run nothing, because %s: %s",
 				group.Pos, group.Name, describeLeftOut(leftOut), adviseOnPattern)
 		}
@@ -32,8 +32,8 @@ func (c *Call) AdmitGroups(p *scope.Project) *exit.Refusal {
 	return nil
 }
 
-// namesNonEmpty reports whether the call names a group that has no correct reason to be empty.
-func (c *Call) namesNonEmpty(group *model.Resource) bool {
+// mustHaveMembers reports whether the call names a group that has no correct reason to be empty.
+func (c *Call) mustHaveMembers(group *model.Resource) bool {
 	return c != nil && c.IsNamed(group.ID()) && !group.Footprint.MayBeEmpty
 }
 
@@ -48,14 +48,18 @@ func (c *Call) ListNotes(p *scope.Project, hasTerminal bool) []model.Problem {
 	}
 	hasOrders := slices.ContainsFunc(p.Manifest.Resources, func(r model.Resource) bool { return r.Precedes != nil })
 	if c == nil {
-		return slices.Concat(notes, noteOvertaken(p.Manifest), noteListedOrders(p.Manifest))
+		return slices.Concat(notes, noteOvertaken(p.Manifest), noteListedOrders(p.Manifest, nil))
 	}
-	for _, names := range c.Turns {
+	for i, names := range c.Turns {
 		if groups == nil && !hasOrders && len(names) == 1 {
 			continue // selecting each of many names takes long
 		}
 		m := model.Selection{Only: names}.Select(p.Whole)
-		notes = slices.Concat(notes, noteOvertaken(m), noteListedOrders(m))
+		var tail map[string]bool
+		if i == len(c.Turns)-1 {
+			tail = c.findTail(p.Whole, m, &model.Memory{})
+		}
+		notes = slices.Concat(notes, noteOvertaken(m), noteListedOrders(m, tail))
 		if hasTerminal {
 			notes = append(notes, noteWaitingServers(m, listMembers(m, names))...)
 		}
@@ -67,9 +71,10 @@ func newNote(r *model.Resource, message, suggestion string) model.Problem {
 	return model.Problem{Pos: r.Pos, ID: r.ID(), Note: true, Advice: model.Advice{Message: message, Suggestion: suggestion}}
 }
 
-// listSelectedGroups returns the enabled groups that are selected, with their dependencies in the whole manifest.
+// listSelectedGroups returns the enabled groups that are selected, in the order of a run, with their dependencies in
+// the whole manifest.
 func listSelectedGroups(p *scope.Project, selected map[string]bool) (groups []*model.Resource) {
-	for n := range p.Whole.Resources {
+	for _, n := range p.Whole.Order {
 		if r := &p.Whole.Resources[n]; r.Footprint.IsGroup && !r.IsDisabled() && selected[r.ID()] {
 			groups = append(groups, r)
 		}
@@ -77,7 +82,7 @@ func listSelectedGroups(p *scope.Project, selected map[string]bool) (groups []*m
 	return groups
 }
 
-const adviseOnPattern = "write the group with steps, whose patterns select such commands, or list the exact names"
+const adviseOnPattern = "list the exact names, or write the group with steps, which runs those commands too"
 
 func describeLeftOut(ids []string) string {
 	return "a pattern under require leaves out the commands on request: " + model.ListPaths(ids)
@@ -108,34 +113,58 @@ func noteOvertaken(m *model.Manifest) (notes []model.Problem) {
 			if !slices.Contains(r.Precedes, m.Resources[later].ID()) {
 				continue
 			}
-			isOwn, isNeeded := markUpstream(m, first), markUpstream(m, later)
+			isOwn, isNeeded := markUpstream(m, first), markUpstream(m, listDependencies(m, later)...)
 			overtakes := func(n int) bool { return isNeeded[n] && !isOwn[n] && isCommand(&m.Resources[n]) }
 			if i := slices.IndexFunc(m.Order[:at], overtakes); i >= 0 {
 				id := m.Resources[m.Order[i]].ID()
 				notes = append(notes, newNote(r, id+" runs first, because before does not order the dependencies of "+m.Resources[later].ID(),
-					"write the group with steps, or list "+id+" under before or require"))
+					"write the group with steps, or add "+id+" to before or require of "+r.ID()))
 			}
 		}
 	}
 	return notes
 }
 
+// listDependencies returns the direct dependencies of a resource, without the commands on request that have it under `before`.
+func listDependencies(m *model.Manifest, of int) (dependencies []int) {
+	for _, e := range m.Resources[of].Upstream {
+		if !slices.Contains(m.Resources[e.On].Precedes, m.Resources[of].ID()) {
+			dependencies = append(dependencies, e.On)
+		}
+	}
+	return dependencies
+}
+
 // noteListedOrders returns a note for each group in which a member on request runs against the order under `require`, although
-// no dependency demands that. Concurrent members have no order.
-func noteListedOrders(m *model.Manifest) (notes []model.Problem) {
-	position := make([]int, len(m.Resources))
+// no dependency demands that. The commands in tail start last, and have no order among themselves.
+func noteListedOrders(m *model.Manifest, tail map[string]bool) (notes []model.Problem) {
+	position, isRequired := make([]int, len(m.Resources)), make([]bool, len(m.Resources))
 	for at, n := range m.Order {
-		position[n] = at
+		if position[n] = at; tail[m.Resources[n].ID()] {
+			position[n] = len(m.Order)
+		}
+		for _, e := range m.Resources[n].Upstream {
+			isRequired[e.On] = true
+		}
 	}
 	for n := range m.Resources {
 		group := &m.Resources[n]
 		if !group.Footprint.IsGroup || group.Footprint.Steps != nil || group.Off != "" {
 			continue
 		}
-		if listed, ahead := findSwapped(m, group, position); listed != nil {
-			notes = append(notes, newNote(group, ahead.ID()+" runs before "+listed.ID()+", because require sets no order",
-				"write steps for the listed order, or list "+ahead.ID()+" first"))
+		listed, ahead := findSwapped(m, group, position)
+		if listed == nil {
+			continue
 		}
+		reason, remedy := "require sets no order", "write steps"
+		if tail[listed.ID()] {
+			reason = "concurrent commands start last"
+		}
+		if isRequired[n] { // nothing can require a group with `steps`
+			remedy = "let " + ahead.ID() + " require " + listed.ID()
+		}
+		notes = append(notes, newNote(group, ahead.ID()+" runs before "+listed.ID()+", because "+reason,
+			remedy+" for the listed order, or list "+ahead.ID()+" first"))
 	}
 	return notes
 }
@@ -144,21 +173,23 @@ func noteListedOrders(m *model.Manifest) (notes []model.Problem) {
 func findSwapped(m *model.Manifest, group *model.Resource, position []int) (listed, ahead *model.Resource) {
 	var members []int
 	for _, e := range group.Upstream {
-		if r := &m.Resources[e.On]; e.By == model.ByRequire && r.Off == "" && !r.Footprint.IsConcurrent {
+		if r := &m.Resources[e.On]; e.By == model.ByRequire && r.Off == "" {
 			members = append(members, e.On)
 		}
 	}
 	for i, a := range members {
 		var isNeeded []bool
 		for _, b := range members[i+1:] {
-			if position[a] < position[b] || !m.Resources[a].OnRequest && !m.Resources[b].OnRequest {
+			first, second := &m.Resources[a], &m.Resources[b]
+			hasNoOrder := first.Footprint.IsConcurrent && second.Footprint.IsConcurrent || !first.OnRequest && !second.OnRequest
+			if position[a] <= position[b] || hasNoOrder {
 				continue
 			}
 			if isNeeded == nil {
 				isNeeded = markUpstream(m, members[:i+1]...)
 			}
 			if !isNeeded[b] {
-				return &m.Resources[a], &m.Resources[b]
+				return first, second
 			}
 		}
 	}

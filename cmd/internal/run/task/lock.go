@@ -11,21 +11,38 @@ import (
 	"github.com/settle-cm/settle/resources/exec"
 )
 
-// A free command needs no lock: it is concurrent, or it is the server. The server is a last name that has the terminal and
-// `unchanged: true`. The tail is the set of free commands of the last turn, which start after the run has released the lock.
-// This file decides which commands these are, and run/task_lock.go releases the lock.
+// A free command needs no lock: it is concurrent, or it is the server. The server is a single last name that has the terminal,
+// and `unchanged: true` or `concurrent`. The tail is the set of free commands of the last turn, which start after the run has
+// released the lock. This file decides which commands these are, and run/task_lock.go releases the lock.
 
-// IsConcurrent reports whether r may run in a call that never takes the lock. whole is its manifest.
-func IsConcurrent(whole *model.Manifest, r *model.Resource) bool {
+// NeedsNoLock reports whether r may run in a call that never takes the lock. whole is its manifest.
+func NeedsNoLock(whole *model.Manifest, r *model.Resource) bool {
 	return r.Footprint.IsConcurrent && !r.Publishes() && mayLeaveLock(whole, r)
 }
 
-// mayLeaveLock reports whether nothing but its own properties keeps r under the lock. Another run could close a pair around r.
+// mayLeaveLock reports whether r is outside any pair, which another run could close, and the call is not nested too deeply.
 func mayLeaveLock(whole *model.Manifest, r *model.Resource) bool {
+	return !isInPair(whole, r) && !isNestedTooDeeply()
+}
+
+// MayNeedLockLater reports whether a turn after the first has a resource that needs the lock if it is due. An earlier turn, such
+// as a formatter, may make it due.
+func (c *Call) MayNeedLockLater(whole *model.Manifest) bool {
+	if len(c.Turns) < 2 {
+		return false
+	}
+	later := model.Selection{Only: slices.Concat(c.Turns[1:]...)}.Select(whole)
+	return slices.ContainsFunc(later.Resources, func(r model.Resource) bool {
+		return !r.Footprint.IsGroup && !r.Footprint.IsConcurrent && r.Off == ""
+	})
+}
+
+// isInPair reports whether r is an opener or a closer, or runs between them.
+func isInPair(m *model.Manifest, r *model.Resource) bool {
 	surrounds := func(other model.Resource) bool {
 		return other.Pair != nil && slices.Contains(other.Pair.Inside, r.ID())
 	}
-	return r.Pair == nil && !isNestedTooDeeply() && !slices.ContainsFunc(whole.Resources, surrounds)
+	return r.Pair != nil || slices.ContainsFunc(m.Resources, surrounds)
 }
 
 // IsServer reports whether r is the server. Its own exit code becomes settle's.
@@ -33,23 +50,22 @@ func (c *Call) IsServer(r *model.Resource) bool {
 	return c.HasTerminal && slices.Equal(c.Turns[len(c.Turns)-1], []string{r.ID()}) && exec.NeedsNoState(r.Spec)
 }
 
-func (s *Turns) isFree(r *model.Resource) bool {
-	whole := s.run.Project.Whole
-	return IsConcurrent(whole, r) || s.call.IsServer(r) && mayLeaveLock(whole, r)
+func (c *Call) isFree(whole *model.Manifest, r *model.Resource) bool {
+	return NeedsNoLock(whole, r) || c.IsServer(r) && mayLeaveLock(whole, r)
 }
 
-// findTail returns the free members of the turn that no command under the lock waits for. A command that may be refreshed
-// counts as being under the lock for its dependencies.
-func (s *Turns) findTail() map[string]bool {
-	m, tail := s.Manifest, map[string]bool{}
+// findTail returns the free members of the last turn that no command under the lock waits for. m is the selection of that turn.
+// A command that may be refreshed counts as being under the lock for its dependencies.
+func (c *Call) findTail(whole, m *model.Manifest, memory *model.Memory) map[string]bool {
+	members, tail := listMembers(m, c.Turns[len(c.Turns)-1]), map[string]bool{}
 	isAwaited := make([]bool, len(m.Resources))
 	for _, n := range slices.Backward(m.Order) {
 		r := &m.Resources[n]
-		isLate := !isAwaited[n] && s.isMember(r.ID()) && (r.Footprint.IsGroup || s.isFree(r))
-		if _, isWaiting := r.Spec.(*model.Waiting); isLate && !r.Footprint.IsGroup && !isWaiting {
+		isLate := !isAwaited[n] && slices.Contains(members, r.ID()) && (r.Footprint.IsGroup || c.isFree(whole, r))
+		if isLate && !r.Footprint.IsGroup && !isWaiting(r) {
 			tail[r.ID()] = r.Off == ""
 		}
-		mayBeRefreshed := r.Subscribes() || len(s.run.Memory.OwedTo(r)) > 0
+		mayBeRefreshed := r.Subscribes() || len(memory.OwedTo(r)) > 0
 		for _, e := range r.Upstream {
 			isAwaited[e.On] = isAwaited[e.On] || !isLate || mayBeRefreshed
 		}
@@ -57,12 +73,20 @@ func (s *Turns) findTail() map[string]bool {
 	return tail
 }
 
+// PredictTail returns the commands of the current turn that start after the lock is released.
+func (s *Turns) PredictTail() map[string]bool {
+	if !s.isLast {
+		return nil
+	}
+	return s.call.findTail(s.run.Project.Whole, s.Manifest, s.run.Memory)
+}
+
 // leaveTail wraps act so that the last turn under the lock skips the tail.
 func (s *Turns) leaveTail(act engine.Act) engine.Act {
 	if !s.isLast || s.run.Journal == nil {
 		return act
 	}
-	tail := s.findTail()
+	tail := s.PredictTail()
 	return func(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {
 		if !tail[t.ID] || t.Ask.Refresh == model.Yes {
 			return act(ctx, t)
@@ -98,42 +122,22 @@ func (s *Turns) startOnlyFree(act engine.Act, firstTag int) engine.Act {
 	if !s.call.IsUnlocked.Load() {
 		return act
 	}
-	isTogether := s.StartsTogether()
 	return func(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {
 		o, rest := act(ctx, t)
 		switch {
 		case rest == nil:
 			return o, nil
-		case !s.isFree(t.Resource):
+		case !s.call.isFree(s.run.Project.Whole, t.Resource):
+			s.lacksLock.Store(true)
 			late := exit.Refuse(exit.Later, "%s has become due, and needs the lock: call settle task again", t.ID)
 			return model.Result{ID: t.ID, Stop: late}, nil
 		}
 		return o, func(ctx context.Context, stage model.Stage) model.Result {
 			// With a tag of its own, Ctrl-C does not end a daemon that a dependency has started.
 			stage.ProcessTag = fmt.Sprintf("%s/free%d", s.run.Report().Run, firstTag+t.Index)
-			stage.HasNoTerminal = isTogether
 			return rest(ctx, stage)
 		}
 	}
-}
-
-// StartsTogether reports whether the turn runs without the lock, and starts several concurrent commands at once.
-func (s *Turns) StartsTogether() bool {
-	return s.call.IsUnlocked.Load() && !s.call.HasParallel && countConcurrent(s.Manifest, s.isMember) > 1
-}
-
-// MayStartTogether reports whether any turn may start several concurrent commands at once. m is the selection of the call.
-func (c *Call) MayStartTogether(m *model.Manifest) bool {
-	return !c.HasParallel && countConcurrent(m, c.IsNamed) > 1
-}
-
-func countConcurrent(m *model.Manifest, counts func(id string) bool) (count int) {
-	for n := range m.Resources {
-		if r := &m.Resources[n]; r.Footprint.IsConcurrent && r.Off == "" && counts(r.ID()) {
-			count++
-		}
-	}
-	return count
 }
 
 // IsSummedUp reports whether one line at the end of the call replaces the failure report of a command.

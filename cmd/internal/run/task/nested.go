@@ -31,20 +31,26 @@ func IsNestedIn(holder *journal.Holder) bool {
 	return slices.ContainsFunc(listCallers(), func(tag string) bool { return strings.HasPrefix(tag, holder.Run+"/") })
 }
 
-// AdviseNested returns the advice for a nested call that needs the lock of its caller. Waiting would not help. c is nil for
-// another command than settle task.
-func (c *Call) AdviseNested(holder *journal.Holder) string {
+// AdviseNested returns the advice for a nested call that needs the lock of its caller. Waiting would not help. c is nil unless
+// the command is settle task.
+func (c *Call) AdviseNested(m *model.Manifest, holder *journal.Holder) string {
 	called := cmp.Or(strings.Join(holder.Running, " or "), "that run") + " has started this call"
 	switch {
 	case isNestedTooDeeply():
 		return called + ", and seems to call itself"
 	case c == nil || c.Blocker == "":
 		return called + ", so it can only be a settle task whose commands have concurrent: true"
-	case c.IsNamed(c.Blocker):
-		return called + ", so " + c.Blocker + " needs concurrent: true; if it has inputs, let the calling command require it instead"
 	}
-	return called + ", so its dependency " + c.Blocker + " needs concurrent: true, or has to be up to date; " +
-		"let the calling command require it"
+	subject := c.Blocker
+	if !c.IsNamed(c.Blocker) {
+		subject = "its dependency " + subject
+	}
+	if r := find(m, c.Blocker); r != nil && !r.Spec.About().Unconditional {
+		return called + ", so " + subject + " has to be up to date, or have concurrent: true\n" +
+			"let the calling command require it; if that command edits its inputs, move the edit to an earlier item of steps"
+	}
+	return called + ", so " + subject + " needs concurrent: true\n" +
+		"that suits a linter or a test; for a deployment or a migration, replace the nested call by an item of steps"
 }
 
 // AdviseOnHolder returns how the manifest could let the running commands of another run release the lock, or "". m may be nil.
@@ -55,9 +61,10 @@ func AdviseOnHolder(m *model.Manifest, holder *journal.Holder) string {
 	for _, id := range holder.Running {
 		switch r := find(m, id); {
 		case r == nil || r.Pair != nil:
+		case r.Footprint.IsConcurrent && isInPair(m, r):
+			return id + " is concurrent, but keeps the lock inside a closes pair"
 		case r.Footprint.IsConcurrent:
-			return id + " is concurrent, but keeps the lock unless it is in the last name or step of settle task, " +
-				"and outside of a closes pair"
+			return id + " is concurrent, but runs without the lock only in the last name or step of settle task"
 		case holder.IsTask && r.Spec.About().Unconditional, r.Spec.About().Surroundings.IsInteractive:
 			return "if " + id + " is a server or a test, give it concurrent: true, so that settle task runs it without the lock; " +
 				"a migration or deployment must not have that key"

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"github.com/settle-cm/settle/cmd/internal/run/scope"
 	"github.com/settle-cm/settle/model"
@@ -17,34 +18,38 @@ type Turns struct {
 	Manifest *model.Manifest // the named commands and their dependencies
 	names    []string        // the ids of the named commands
 	members  []string        // see listMembers
+	index    int             // in Call.Turns
 	isLast   bool
 
 	latest     []model.Result          // of the turn that has ended last
 	pending    string                  // in a plan: the id of the last resource that an earlier turn would change
 	tail       sync.Map                // the ids of the commands that start after the lock; see lock.go
 	beforeTail map[string]model.Result // nil until the tail starts; then the results of the rest of its turn
+	lacksLock  atomic.Bool             // a call without the lock has stopped at a resource that needs it
 
 	call      *Call
 	run       *scope.Run
+	explain   func(line string)
 	results   map[string]model.Result             // of the finished turns, by resource id
-	usedFacts map[string][]string                 // ids of the facts that a resource uses, by its id; see forgetFactsOf
+	usedFacts map[string][]string                 // ids of the facts that a resource uses, by its id; see forgetFacts
 	ranWith   map[string]map[string]model.Reading // the facts at the last run of a resource, by its id
 }
 
-// NewTurns returns the Turns of a call.
-func NewTurns(call *Call, run *scope.Run) *Turns {
+// NewTurns returns the Turns of a call. explain prints a line about its progress.
+func NewTurns(call *Call, run *scope.Run, explain func(line string)) *Turns {
 	return &Turns{
-		call: call, run: run,
+		call: call, run: run, explain: explain,
 		results: map[string]model.Result{}, usedFacts: map[string][]string{}, ranWith: map[string]map[string]model.Reading{},
 	}
 }
 
 // Begin starts turn i. It returns the results of the resources that the turn must not walk.
 func (s *Turns) Begin(ctx context.Context, i int) (done map[string]model.Result) {
-	s.names, s.isLast = s.call.Turns[i], i == len(s.call.Turns)-1
+	s.index, s.names, s.isLast = i, s.call.Turns[i], i == len(s.call.Turns)-1
 	if i > 0 && needsReload(s.run.Project) {
-		s.forgetFactsOf(ctx, s.names)
+		s.forgetFacts(ctx)
 		_ = s.run.LoadAgain(ctx) // discards what types have cached; on error, the loaded manifest is kept
+		s.selectMatches()
 	}
 	s.use(model.Selection{Only: s.names}.Select(s.run.Project.Whole))
 	return skipIfDisabled(s.Manifest, s.names[0])
@@ -61,6 +66,7 @@ func needsReload(p *scope.Project) bool {
 // these facts.
 func (s *Turns) Reselect(previous *model.Manifest) {
 	p := s.run.Project
+	s.selectMatches()
 	s.use(p.Facts.Reselect(previous, s.Manifest, p.Whole, model.Selection{Only: s.names}, nil))
 }
 
@@ -86,12 +92,17 @@ func (s *Turns) HasActed(id string) bool { return s.results[id].Acted }
 func (s *Turns) Wrap(act engine.Act, firstTag int) engine.Act {
 	act = s.doubtAfterEarlierTurns(s.skipRepeats(act))
 	act = s.stopAfterDamage(s.passStdin(s.oweForced(act)))
-	return s.leaveTail(s.startOnlyFree(act, firstTag))
+	return s.leaveTail(s.shareTerminal(s.startOnlyFree(act, firstTag)))
 }
 
 // End stores the results of the turn, and reports whether they allow the next turn.
 func (s *Turns) End(results []model.Result) bool {
 	s.latest = results
+	for n := range results {
+		if results[n].Status == model.NotReached && s.lacksLock.Load() {
+			results[n].Reason = "the call does not have the lock"
+		}
+	}
 	readings := maps.Clone(s.run.Project.Facts.Readings)
 	for _, o := range results {
 		if _, isStored := s.beforeTail[o.ID]; isStored {
@@ -103,7 +114,7 @@ func (s *Turns) End(results []model.Result) bool {
 		s.results[o.ID] = mergeTurns(s.results[o.ID], o)
 	}
 	for _, n := range s.Manifest.Order {
-		if results[n].Pending {
+		if results[n].Pending || s.Manifest.Resources[n].Footprint.IsConcurrent && results[n].Status.IsDue() { // such as a formatter
 			s.pending = results[n].ID
 		}
 	}
@@ -151,19 +162,11 @@ func (s *Turns) stopAfterDamage(act engine.Act) engine.Act {
 // runs in each turn, because the closer has run in between. It also runs again if it uses a fact that has changed.
 // The commands of a named group count as named.
 func (s *Turns) skipRepeats(act engine.Act) engine.Act {
-	isInPair := map[string]bool{}
-	for n := range s.Manifest.Resources {
-		if pair := s.Manifest.Resources[n].Pair; pair != nil {
-			for _, id := range slices.Concat([]string{pair.Opener, pair.Closer}, pair.Inside) {
-				isInPair[id] = true
-			}
-		}
-	}
 	return func(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {
-		isPlain := t.Resource.Spec.About().Unconditional && !isInPair[t.ID] && t.Ask.Refresh != model.Yes
+		isPlain := t.Resource.Spec.About().Unconditional && t.Ask.Refresh != model.Yes
 		earlier := s.results[t.ID]
 		isRepeat := hasRun(&earlier) && !s.usesChangedFact(t.ID)
-		if isPlain && isRepeat && !s.isMember(t.ID) {
+		if isPlain && isRepeat && !s.isMember(t.ID) && !isInPair(s.Manifest, t.Resource) {
 			o := model.Result{ID: t.ID, Status: model.Stable, Reason: "it has run for an earlier name"}
 			if s.run.IsPlan { // in an apply, the journal has the refreshes
 				o.Refreshes = earlier.Refreshes

@@ -1,0 +1,55 @@
+package task
+
+import (
+	"context"
+	"sync/atomic"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/engine"
+)
+
+// This file has the rules for the concurrent commands that one turn starts at the same time.
+
+// StartsTogether reports whether the turn runs without the lock, and starts several concurrent commands at once.
+func (s *Turns) StartsTogether() bool {
+	return s.call.IsUnlocked.Load() && !s.call.HasParallel && countConcurrent(s.Manifest, s.isMember) > 1
+}
+
+// MayStartTogether reports whether any turn may start several concurrent commands at once. m is the selection of the call.
+func (c *Call) MayStartTogether(m *model.Manifest) bool {
+	return !c.HasParallel && countConcurrent(m, c.IsNamed) > 1
+}
+
+func countConcurrent(m *model.Manifest, counts func(id string) bool) (count int) {
+	for n := range m.Resources {
+		if r := &m.Resources[n]; r.Footprint.IsConcurrent && r.Off == "" && counts(r.ID()) {
+			count++
+		}
+	}
+	return count
+}
+
+// shareTerminal wraps act so that commands which start together do not get the terminal. It prints a line for each that succeeds
+// before the last one, because the output of the others would hide that a watcher has ended.
+func (s *Turns) shareTerminal(act engine.Act) engine.Act {
+	if !s.StartsTogether() {
+		return act
+	}
+	var running atomic.Int64
+	running.Store(int64(countConcurrent(s.Manifest, s.isMember)))
+	return func(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {
+		o, rest := act(ctx, t)
+		if rest == nil {
+			return o, nil
+		}
+		return o, func(ctx context.Context, stage model.Stage) model.Result {
+			stage.HasNoTerminal = true
+			o := rest(ctx, stage)
+			isEarly := s.isMember(t.ID) && running.Add(-1) > 0
+			if isEarly && s.call.HasTerminal && !o.Blocks() && ctx.Err() == nil {
+				s.explain(t.ID + " has ended")
+			}
+			return o
+		}
+	}
+}
