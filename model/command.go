@@ -66,7 +66,7 @@ type CommandStart struct {
 	Output  OutputMode
 	Environ []string // the property environment, as KEY=VALUE
 
-	// MissesTerminal is set if the command calls `read` and gets an empty input, although settle has a terminal.
+	// MissesTerminal is set if the command calls `read` or `select` and gets an empty input, although settle has a terminal.
 	MissesTerminal bool
 
 	// ConnectStdout sets Command.Stdout for this attempt. It is valid until Stage.CommandStarts returns, and may be nil.

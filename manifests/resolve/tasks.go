@@ -78,7 +78,7 @@ func listSteps(in entry.Entries, names *names, named requests) {
 				}
 			}
 		}
-		if f := &in.Resources[links.From].Footprint; ids != nil {
+		if f := &in.Resources[links.From].Footprint; links.IsStep {
 			f.Steps = append(f.Steps, ids)
 		}
 	}

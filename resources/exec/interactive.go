@@ -17,7 +17,7 @@ var interactiveProperty = model.Property{
 
 It excludes stdin, sensitive, logoutput, user and group, and cannot be a default. Adding or removing it reruns no command.
 
-If settle has a terminal, a command that calls read without this key gets a note; a written false silences it.`,
+If settle has a terminal, a command that calls read or select without this key gets a note; a written false silences it.`,
 	Example: "true",
 }
 

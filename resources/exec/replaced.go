@@ -3,11 +3,10 @@ package exec
 import (
 	"path/filepath"
 	"slices"
-	"strings"
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
-	"github.com/settle-cm/settle/model/shelltext"
+	"github.com/settle-cm/settle/resources/internal/restorecmd"
 )
 
 // This file has the notes about the outputs that a second start has sent to a backup.
@@ -58,12 +57,5 @@ func (b *build) spellRestore(paths []string) string {
 		}
 		paths = []string{dir}
 	}
-	words := slices.Concat([]string{"settle", "restore", filepath.Base(b.inputs.BackupDir)}, paths, []string{"--force"})
-	if b.inputs.ListRestoreFlags != nil {
-		words = append(words, b.inputs.ListRestoreFlags()...)
-	}
-	for i, word := range words {
-		words[i] = shelltext.Quote(word)
-	}
-	return strings.Join(words, " ")
+	return restorecmd.Spell(b.inputs.BackupDir, paths, b.inputs.ListRestoreFlags)
 }

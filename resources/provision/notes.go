@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/settle-cm/settle/model/shelltext"
+	"github.com/settle-cm/settle/resources/internal/restorecmd"
 	"github.com/settle-cm/settle/resources/provision/contract"
 )
 
@@ -53,14 +53,7 @@ func (s *server) describeBackup(paths []string, isPlan bool) string {
 	if isPlan {
 		return "the apply keeps a backup for settle restore"
 	}
-	words := slices.Concat([]string{"settle", "restore", filepath.Base(s.w.BackupDir)}, paths, []string{"--force"})
-	if s.w.ListRestoreFlags != nil {
-		words = append(words, s.w.ListRestoreFlags()...)
-	}
-	for i, word := range words {
-		words[i] = shelltext.Quote(word)
-	}
-	return "there is a backup (" + strings.Join(words, " ") + ")"
+	return "there is a backup (" + restorecmd.Spell(s.w.BackupDir, paths, s.w.ListRestoreFlags) + ")"
 }
 
 // noteOmittedPolicies returns a note for each kind of policy whose existing files stay in effect because the helper's reply

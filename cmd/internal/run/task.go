@@ -34,7 +34,7 @@ func (r *run) takeTurns(ctx context.Context) {
 			r.state.Memory = r.state.replay()
 		}
 		r.done = r.turns.Begin(ctx, i)
-		if !r.takeTurn(ctx) {
+		if !r.turns.SkipIfEmpty() && !r.takeTurn(ctx) {
 			break
 		}
 	}

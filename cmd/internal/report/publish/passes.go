@@ -95,11 +95,9 @@ func (p Progress) Inform(message string) {
 	}
 }
 
-// Explain prints a line without a log level, unless it is empty. Under --quiet, it does so only if the standard output of a
-// task is captured, because a script would otherwise get an empty value without a reason.
+// Explain prints a line without a log level, unless it is empty or the run has --quiet.
 func (p Progress) Explain(line string) {
-	isCaptured := p.Task != nil && p.Task.Alterations != nil
-	if line != "" && (!p.Quiet || isCaptured) {
+	if line != "" && !p.Quiet {
 		p.Err.PrintText(escape.Text(p.redactForPeople(line)))
 	}
 }

@@ -46,6 +46,9 @@ func (s *Turns) selectMatches() {
 	if s.names = s.matchAgain(p.Whole); slices.Equal(s.names, previous) {
 		return
 	}
+	if group := find(p.Whole, previous[0]); group != nil && group.Footprint.Steps != nil { // its pattern had no match
+		s.results[group.ID()] = model.Result{ID: group.ID(), Status: model.Stable, Reason: "its steps have rows of their own"}
+	}
 	s.call.Turns[s.index], s.run.Selection.Only = s.names, slices.Concat(s.run.Selection.Only, s.names)
 	p.Manifest = p.Facts.Reselect(p.Whole, p.Manifest, p.Whole, s.run.Selection, nil)
 }
@@ -61,7 +64,11 @@ func listTurns(m *model.Manifest, ids []string, expands func(*model.Resource) bo
 			commands = append(commands, id)
 		default:
 			for _, item := range r.Footprint.Steps {
-				turns = append(turns, listTurns(m, item, expands)...)
+				if len(item) == 0 { // see SkipIfEmpty
+					turns = append(turns, []string{id})
+				} else {
+					turns = append(turns, listTurns(m, item, expands)...)
+				}
 			}
 		}
 	}
@@ -72,6 +79,18 @@ func listTurns(m *model.Manifest, ids []string, expands func(*model.Resource) bo
 		return [][]string{ids[:1]}
 	}
 	return turns
+}
+
+// SkipIfEmpty ends the turn if it is for a pattern without matches, and reports whether it has done so. Such a turn has the name
+// of the group, so that matchAgain can fill it.
+func (s *Turns) SkipIfEmpty() bool {
+	group := find(s.Manifest, s.names[0])
+	if group == nil || group.Footprint.Steps == nil || group.IsDisabled() || isWaiting(group) {
+		return false
+	}
+	s.results[group.ID()] = model.Result{ID: group.ID(), Status: model.Stable, Reason: "a pattern under steps matches no command"}
+	s.explain(group.Name + ": " + s.results[group.ID()].Reason)
+	return true
 }
 
 // isExpandable reports whether r is a group with `steps` whose items are all known.
