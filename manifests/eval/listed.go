@@ -117,7 +117,7 @@ func (e *Env) HideListed(name model.Value) {
 	e.markListed(name.Text) // New has marked the entries without an expression
 	needsNote := func(v *variable) bool { return !v.secret && !v.readsOnlyEnvironment() }
 	if slices.ContainsFunc(e.findNamed(name.Text), needsNote) {
-		message := name.Text + " is a variable under vars, and not an environment variable; its value is hidden"
+		message := name.Text + " is a variable under vars; its value is hidden"
 		subject := entry.Subject{Property: "secrets"}
 		e.sink.Note(subject.Problem(name.Pos, message, "declare it with secret: true, and remove it from secrets"))
 	}

@@ -9,8 +9,8 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// reference matches var.NAME and host.NAME, also as a whole expression. It captures the namespace and the name.
-var reference = model.Pattern(`^(?:\$\{\s*)?(var|host)\.(\w+)\s*\}?$`)
+// reference matches a dotted path such as var.NAME or NAME.KEY, also as a whole expression. It captures the first two parts.
+var reference = model.Pattern(`^(?:\$\{\s*)?(\w+)\.(\w+)(?:\.\w+)*\s*\}?$`)
 
 // conventionalName matches the usual spelling of an environment variable, such as TOKEN or S3_KEY.
 var conventionalName = model.Pattern(`^(?:[A-Z]+|[A-Z][A-Z0-9]*(?:_+[A-Z0-9]+)+)$`)
@@ -25,24 +25,44 @@ func (e *Env) noteUnhidden(name model.Value) {
 		}
 		written = p.Expressions[0]
 	}
-	space, target := "host", written
-	if match := reference().FindStringSubmatch(written); match != nil {
-		space, target = match[1], match[2]
-	} else if e.isVariableName(written) {
+	if e.isVariableName(written) {
+		return
+	}
+	space, target := splitReference(written)
+	if space == "env" && written == name.Text {
+		e.noteOnSecrets(name, `"`+written+`" hides nothing`, "write only the name, "+target)
 		return
 	}
 	kind := "variable"
 	if space == "host" {
 		kind = "fact"
 	}
-	if !e.isVisible(space, target) {
+	if space == "env" || !e.isVisible(space, target) {
 		return
 	}
 	suggestion := "declare " + target + " with secret: true, and remove this entry from secrets"
-	if strings.HasPrefix(written, "$") {
-		suggestion += `; if its value is the name of an environment variable, write "${` + space + "." + target + ` + ''}"`
+	if expression, isExpression := strings.CutSuffix(written, "}"); isExpression {
+		suggestion += `; if its value is the name of an environment variable, write "` + strings.TrimSpace(expression) + ` + ''}"`
 	}
-	note := entry.Subject{Property: "secrets"}.Problem(name.Pos, `"`+written+`" does not hide the `+kind+" "+target, suggestion)
+	e.noteOnSecrets(name, `"`+written+`" does not hide the `+kind+" "+target, suggestion)
+}
+
+// splitReference returns the namespace and the name that an entry of `secrets` may refer to. A single word may be a fact.
+func splitReference(written string) (space, name string) {
+	match := reference().FindStringSubmatch(written)
+	switch {
+	case match == nil:
+		return "host", written
+	case match[1] == "vars":
+		return "var", match[2]
+	case slices.Contains([]string{"var", "host", "env"}, match[1]):
+		return match[1], match[2]
+	}
+	return "var", match[1]
+}
+
+func (e *Env) noteOnSecrets(name model.Value, message, suggestion string) {
+	note := entry.Subject{Property: "secrets"}.Problem(name.Pos, message, suggestion)
 	note.OnceKey = note.Message
 	e.sink.Note(note)
 }

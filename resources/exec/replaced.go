@@ -12,7 +12,7 @@ import (
 // This file has the notes about the outputs that a second start has sent to a backup.
 
 // maxRestorePaths is how many files a printed command names. For more files, it names their common directory.
-const maxRestorePaths = 5
+const maxRestorePaths = 20
 
 // backUpReplaced moves the previous content of the outputs that the command has replaced to the run's backup, and adds a note.
 func (b *build) backUpReplaced(names []string) (err error) {

@@ -37,6 +37,7 @@ func (f *file) Check(ctx context.Context, ask model.Ask) (model.Decision, error)
 		return d, nil
 	}
 	s := summary{lastState: ask.LastState}
+	foundSecret := false // in a copy that settle has never had to write
 	err := f.visit(ask.Ahead, func(p desired) error {
 		c, err := f.compare(ctx, p)
 		if err == nil && c.differs() {
@@ -55,6 +56,7 @@ func (f *file) Check(ctx context.Context, ask model.Ask) (model.Decision, error)
 		}
 		if err == nil && ask.RemembersState {
 			d.Traces = f.appendSeen(d.Traces, c, ask)
+			foundSecret = foundSecret || ask.LastState == "" && f.copiesSecret(c)
 		}
 		return err
 	})
@@ -74,7 +76,7 @@ func (f *file) Check(ctx context.Context, ask model.Ask) (model.Decision, error)
 		if ask.Early && f.kind == disk.Missing { // what a resource upstream creates there is removed
 			d.Action = model.ActionRemove
 		}
-		if ask.RemembersState && f.declaresSecret() && f.markSecret(ask) != ask.LastState {
+		if ask.RemembersState && (f.declaresSecret() || foundSecret) && f.markSecret(ask) != ask.LastState {
 			d.LastState = f.markSecret(ask) // settle has not written it, or not as a secret
 			if f.kind == disk.Regular {
 				d.Traces = slices.Insert(d.Traces, 0, model.Trace{Object: model.PathObject(f.path), Proof: f.prove(&comparison{desired: f.desired(), sensitive: f.sensitive})})
@@ -351,7 +353,7 @@ func (f *file) declaredText(c *comparison) (string, error) {
 
 // copiesSecret reports whether a source has a secret, as far as a diff shows it.
 func (f *file) copiesSecret(c *comparison) bool {
-	if c.source == "" {
+	if c.source == "" || f.w.Redact == nil {
 		return false
 	}
 	text, _ := f.declaredText(c) // the copy reports the error

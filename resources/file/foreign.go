@@ -58,7 +58,7 @@ func (f *file) explainNoCopy(c *comparison, lastState string, hasState bool) str
 		return "the run has no state"
 	case c.sensitive:
 		return "the resource has sensitive: true"
-	case heldSecret(lastState):
+	case heldSecret(lastState) && !strings.HasSuffix(lastState, inheritedMark):
 		return "the file contained a secret"
 	case f.w.ForbidsCopies != nil && f.w.ForbidsCopies():
 		return "the run has undo: never"

@@ -17,6 +17,10 @@ const noSum = "-"
 // value any more, and must not show the lines that it removes.
 const secretMark = " secret"
 
+// inheritedMark is a secretMark that comes from a path above or below. It hides removed lines too, but the file may never have
+// had a secret, so it does not prevent a backup.
+const inheritedMark = " inherited" + secretMark
+
 func heldSecret(lastState string) bool { return strings.HasSuffix(lastState, secretMark) }
 
 // heldSecretAt reports whether the last apply left a secret at path. The mark is in the resource's last state, or in the

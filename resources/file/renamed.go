@@ -25,10 +25,14 @@ func MoveSecretMarks(
 	memory.LastStates = maps.Clone(memory.LastStates) // the journal caches this map
 	var dropped []model.Record
 	var newOwners []*model.Resource
+	isSamePath := map[*model.Resource]bool{} // the new owner has the path of the marked resource
 	for _, id := range marked {
 		pathSum := findPathSum(memory.LastStates[id])
 		if pathSum == "" { // 0.10 stored only the mark for a file that needed no change
 			pathSum = sumPathOf(findRecordedPath(id, "", listFound(), sumKey), sumKey)
+		}
+		if n := slices.IndexFunc(whole.Resources, func(r model.Resource) bool { return r.ID() == id }); pathSum == "" && n >= 0 {
+			pathSum = sumOwnedPath(&whole.Resources[n], sumKey) // and for a sensitive tree
 		}
 		isSame := func(r *model.Resource) bool {
 			return (r.ID() == id || r.AliasID() == id) && sumOwnedPath(r, sumKey) == pathSum
@@ -39,13 +43,26 @@ func MoveSecretMarks(
 			newOwners = append(newOwners, findUnmarkedTrees(path, memory, owners, sumKey)...)
 		case !slices.ContainsFunc(found, isSame):
 			newOwners, dropped = append(newOwners, found...), append(dropped, model.Record{Kind: model.RecordLastState, ID: id})
+			for _, r := range found {
+				isSamePath[r] = isSamePath[r] || sumOwnedPath(r, sumKey) == pathSum
+			}
+		default: // a tree keeps its mark, and a new resource below it may have taken over the file with the secret
+			for _, r := range found {
+				if findPathSum(memory.LastStateOf(r)) != sumOwnedPath(r, sumKey) && !isSame(r) {
+					newOwners = append(newOwners, r)
+				}
+			}
 		}
 	}
 	for _, record := range dropped { // first, because two resources may have exchanged their names
 		delete(memory.LastStates, record.ID)
 	}
 	for _, owner := range newOwners {
-		state := addSecretMark(memory.LastStateOf(owner), sumOwnedPath(owner, sumKey))
+		previous := memory.LastStateOf(owner)
+		state := addSecretMark(previous, sumOwnedPath(owner, sumKey))
+		if !isSamePath[owner] && !heldSecret(previous) {
+			state = strings.TrimSuffix(state, secretMark) + inheritedMark
+		}
 		memory.LastStates[owner.ID()] = state
 		records = append(records, model.Record{Kind: model.RecordLastState, ID: owner.ID(), LastState: state})
 	}

@@ -41,7 +41,7 @@ func (f *file) addSubjects(r *model.Reversal, c *comparison) {
 
 // hasSecret reports whether a path's declared content contains a secret, or did at the last apply.
 func (f *file) hasSecret(c *comparison) bool {
-	return c.sensitive || c.heldSecret || f.declaresSecret() || f.w.Redact != nil && f.copiesSecret(c)
+	return c.sensitive || c.heldSecret || f.declaresSecret() || f.copiesSecret(c)
 }
 
 // onlyCreates reports whether settle only creates the file, and no resource manages its content afterwards.

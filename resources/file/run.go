@@ -23,10 +23,11 @@ func (f *file) Run(ctx context.Context, stage model.Stage) (model.Effect, error)
 		}
 		c, err := f.compare(ctx, p)
 		if err != nil || !c.differs() {
+			hasSecret = hasSecret || err == nil && f.copiesSecret(c)
 			return err
 		}
 		effect.Unchanged = false
-		keepsContent := !c.showsContent || f.recurse // a tree keeps that of its other files
+		keepsContent := !c.showsContent && !c.replace || f.recurse // a tree keeps that of its other files
 		hasSecret = hasSecret && keepsContent || f.declaresSecret() || f.copiesSecret(c)
 		if err = f.change(ctx, c, stage, &effect); err == nil && stage.RemembersState {
 			effect.Traces = append(effect.Traces, f.proveDownload(c)...)
@@ -35,7 +36,9 @@ func (f *file) Run(ctx context.Context, stage model.Stage) (model.Effect, error)
 	})
 	if err == nil && stage.RemembersState {
 		effect.LastState = f.lastStateText(ctx)
-		if hasSecret {
+		if hasSecret && effect.LastState == "" { // the path's sum lets MoveSecretMarks find the mark
+			effect.LastState = f.markSecret(model.Ask{})
+		} else if hasSecret {
 			effect.LastState += secretMark
 		}
 	}

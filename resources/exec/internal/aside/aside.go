@@ -53,7 +53,7 @@ func (d Dir) withRoot(do func(*os.Root) error) error {
 	return do(root)
 }
 
-// Move moves all files aside and copies them to the state directory, or leaves all in place. It fails for a file that is in
+// Move copies all files to the state directory and moves them aside, or leaves all in place. It fails for a file that is in
 // .git, outside the parent of d, or on another file system.
 func (d Dir) Move(paths []string) error {
 	if d.backupDir == "" {
@@ -70,12 +70,12 @@ func (d Dir) Move(paths []string) error {
 		}
 		// An untracked file would make go build mark its program as modified.
 		err := root.WriteFile(d.name+"/.gitignore", []byte("*\n"), 0o600)
+		if err == nil { // before the move, because a parallel command may delete d at any time
+			err = d.copyAll(paths)
+		}
 		for i := 0; err == nil && i < len(paths); i++ {
 			name, moved := d.locate(paths[i])
 			err = rename(root, name, moved, 0o700)
-		}
-		if err == nil {
-			err = d.copyMoved(paths)
 		}
 		if err != nil {
 			_, stuck := d.PutBack(nil)

@@ -30,11 +30,10 @@ func (d Dir) nameCopies() string {
 // copiesDir returns the backup of copies of this run.
 func (d Dir) copiesDir() string { return d.backupDir + d.nameCopies() }
 
-// copyMoved copies the moved files to the backup of copies.
-func (d Dir) copyMoved(paths []string) error {
+// copyAll copies the files to the backup of copies.
+func (d Dir) copyAll(paths []string) error {
 	for _, path := range paths {
-		_, moved := d.locate(path)
-		if err := files.BackupAs(filepath.Join(d.top, moved), path, d.copiesDir()); err != nil {
+		if err := files.BackupAs(path, path, d.copiesDir()); err != nil {
 			return fmt.Errorf("%w: %w", ErrNoCopy, err)
 		}
 	}
