@@ -52,7 +52,7 @@ func TestNoteBeforeAPromptWithoutATerminal(t *testing.T) {
 		t.Errorf("want one note before the output:\n%s", screen)
 	}
 	d.runs("settle apply -q --only ask")
-	d.sees(note, "interactive: true", "or stdin if", "exit=0")
+	d.sees(note, "interactive: true", "or give the answer under stdin", "exit=0")
 	d.runs("settle task batch fed loop typed && echo x | settle task ask && CI=true settle task ask && settle plan")
 	if screen := d.sees("exit=0"); strings.Contains(screen, "calls read") {
 		t.Errorf("want no note:\n%s", screen)

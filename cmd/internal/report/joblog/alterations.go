@@ -11,6 +11,7 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/report/escape"
 	"github.com/settle-cm/settle/cmd/internal/report/terminal"
+	"github.com/settle-cm/settle/model/shelltext"
 )
 
 // AlterationReporter reports each change that settle makes to a task's standard output, if that is a file or a pipe of its
@@ -22,6 +23,8 @@ type AlterationReporter struct {
 	// note, because a deployment must not fail over a NUL in its log.
 	MayBeLog bool
 	IsFile   bool // standard output is a regular file
+	// MayTurnOffCI is set for a runner that loses nothing under --ci none. GitHub would lose its masks.
+	MayTurnOffCI bool
 
 	mu              sync.Mutex
 	reportedIDs     []string // ids of the commands that have a note or an error
@@ -82,14 +85,14 @@ func (r *AlterationReporter) listAlterations(c *comparison) (all []alteration) {
 	return all
 }
 
-// advise returns how to get the output unaltered.
-func (r *AlterationReporter) advise(c *comparison) string {
-	how := "use --raw"
+// advise returns how to get the output of command id unaltered. It names --force, because the command may be up to date now.
+func (r *AlterationReporter) advise(id string, c *comparison) string {
+	call := "settle task --raw --force " + escape.Text(shelltext.Quote(strings.TrimPrefix(id, "exec#")))
+	advice := "for the exact bytes, secrets included, use " + call
 	if r.MayBeLog {
-		how = "redirect the output to a file and add --raw"
+		advice = "for the exact bytes, secrets included, redirect the output to a file and use " + call
 	}
-	advice := "for the exact bytes, secrets included, " + how + ", with --force if the command is now up to date"
-	if c.isEscaped {
+	if c.isEscaped && r.MayTurnOffCI {
 		advice += "; to allow the runner's commands, use --ci none"
 	}
 	return advice
@@ -108,17 +111,37 @@ func (r *AlterationReporter) check(id string, c *comparison) {
 	if len(purposes) == 0 {
 		return
 	}
+	message := "settle has altered its standard output " + strings.Join(purposes, " and ")
+	if c.isBinary {
+		message = "its binary output is corrupt, because settle " + strings.Join(causes, " and ")
+	}
+	r.report(id, message+"; "+r.advise(id, c), c)
+}
+
+// checkRetry is check for a command that starts again. previous is its attempt before, whose output cannot be taken back. The
+// job log of a test that is tried again gets no note. r may be nil.
+func (r *AlterationReporter) checkRetry(id string, previous *comparison) {
+	if r == nil || r.MayBeLog || previous.original.size == 0 {
+		return
+	}
+	message := "its standard output also has what a failed attempt wrote"
+	if previous.isBinary {
+		message = "its binary output is corrupt, because it also has what a failed attempt wrote"
+	}
+	r.report(id, message+"; with tries, let the command write a file", previous)
+}
+
+// report records an error for binary output, and otherwise prints the first note about a command.
+func (r *AlterationReporter) report(id, message string, c *comparison) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	isFirst := !slices.Contains(r.reportedIDs, id)
 	r.reportedIDs = append(r.reportedIDs, id)
 	switch {
 	case c.isBinary && !r.MayBeLog:
-		const format = "%s: its binary output is corrupt, because settle %s; %s"
-		r.err = cmp.Or(r.err, fmt.Errorf(format, id, strings.Join(causes, " and "), r.advise(c)))
+		r.err = cmp.Or(r.err, fmt.Errorf("%s: %s", id, message))
 	case isFirst:
-		const format = "note: %s: settle has altered its standard output %s; %s"
-		r.Console.PrintText(fmt.Sprintf(format, escape.Text(id), strings.Join(purposes, " and "), r.advise(c)))
+		r.Console.PrintText("note: " + escape.Text(id) + ": " + message)
 		r.hasNotedCommand = r.hasNotedCommand || c.isEscaped
 	}
 }

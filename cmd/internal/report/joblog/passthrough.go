@@ -38,6 +38,8 @@ type Passthrough struct {
 
 // shownAttempt is one run of a command in a Passthrough.
 type shownAttempt struct {
+	comparison comparison // of its standard output
+
 	id              string
 	number          int
 	console, stdout usage
@@ -99,6 +101,7 @@ func (p *Passthrough) register(a *shownAttempt) {
 	for id, other := range p.running {
 		if id == a.id {
 			a.number = other.number + 1
+			p.Alterations.checkRetry(id, &other.comparison)
 			continue
 		}
 		a.console.share(&other.console)

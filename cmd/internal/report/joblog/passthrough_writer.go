@@ -71,21 +71,22 @@ func (p *Passthrough) newStdoutStream(a *shownAttempt, mustFinish bool) model.St
 	if p.IsRaw {
 		return model.StdoutStream{Write: func([]byte, bool) bool { return wantsMore() }, Original: func(chunk []byte) {
 			if len(chunk) > 0 {
+				a.comparison.addOriginal(chunk)
 				a.hasPrinted.Store(true)
 				p.writeRaw(chunk)
 			}
 		}}
 	}
-	var c comparison
+	c := &a.comparison
 	stream := model.StdoutStream{HasStderr: p.IsOneFile}
-	w := p.newStdoutWriter(a, &c)
+	w := p.newStdoutWriter(a, c)
 	if p.Alterations != nil {
-		w.comparison, stream.Original = &c, c.addOriginal
+		w.comparison, stream.Original = c, c.addOriginal
 	}
 	stream.Write = func(chunk []byte, end bool) bool {
 		w.write(chunk, end)
 		if end {
-			p.Alterations.check(a.id, &c)
+			p.Alterations.check(a.id, c)
 		}
 		return wantsMore()
 	}
@@ -148,8 +149,8 @@ func (p *Passthrough) writeRaw(chunk []byte) {
 	}
 }
 
-// ConnectInteractive applies --raw or AlterationReporter to a named command that has the terminal, but whose standard output is
-// redirected. It returns the writer for the redacted output, and a function to call when the command has ended.
+// ConnectInteractive connects the redirected standard output of a named command that has the terminal.
+// It returns the writer for the redacted output, and a function to call when the command has ended.
 func (p *Passthrough) ConnectInteractive(id string, cmd *model.Command) (stdout io.Writer, finish func()) {
 	switch {
 	case p.IsRaw:

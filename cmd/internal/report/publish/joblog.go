@@ -54,7 +54,7 @@ func (p *Publisher) startCommand(n int, start model.CommandStart) func(chunk []b
 func (p *Publisher) noteEmptyAnswer(id string) {
 	if _, isNoted := p.unanswered.LoadOrStore(id, true); !isNoted {
 		p.Err.PrintText("note: " + escape.Text(id) + ": it calls read or select, but has no terminal, so the answer is empty; " +
-			"write interactive: true to type one, or stdin if the command needs sensitive, logoutput, user or group; " +
+			"write interactive: true to type one, or give the answer under stdin; " +
 			"interactive: false silences this note")
 	}
 }
