@@ -6,6 +6,12 @@ import (
 	"github.com/settle-cm/settle/model/fileset"
 )
 
+// Step is one item of `steps`.
+type Step struct {
+	Text string   // a name or a pattern, as written
+	IDs  []string // the commands that it selects
+}
+
 // Footprint is what pruning, plans and rollbacks need to know about a resource, in addition to its claims. It determines
 // the order of removals, and which objects must be kept. Only Needs affects the order of declared resources.
 type Footprint struct {
@@ -25,8 +31,8 @@ type Footprint struct {
 	IsRefreshOnly  bool // the resource is a command with `refreshonly: true`
 	TakesArguments bool // the resource is a command with `arguments`
 	MayBeEmpty     bool // a pattern of the group may stand for a loop without items
-	// Steps is nil unless the resource is a group with `steps`. It then has the ids that each item selects.
-	Steps [][]string
+	// Steps is nil unless the resource is a group with `steps`.
+	Steps []Step
 
 	// MayLeavePartialOutput is set if a failed attempt may leave an incomplete file that satisfies the resource's guards. The
 	// engine then adds a note when a guard skips the next attempt.

@@ -64,9 +64,10 @@ func refuseRequiredSteps(in entry.Entries, names *names, sink *entry.Sink) {
 
 func hasSteps(r model.Resource) bool { return r.Footprint.Steps != nil }
 
-// listSteps fills in Footprint.Steps, and adds the matches of a pattern to named, so that they are requested. Call it after
+// listSteps fills in the ids of Footprint.Steps, and adds the matches of a pattern to named, so that they are requested. Call it after
 // patterns are expanded.
 func listSteps(in entry.Entries, names *names, named requests) {
+	filled := map[int]int{} // the number of steps, by the index of their group
 	for _, links := range in.Links[model.ByRequire] {
 		var ids []string
 		for i := 0; links.IsStep && i < len(links.Items); i++ {
@@ -78,8 +79,9 @@ func listSteps(in entry.Entries, names *names, named requests) {
 				}
 			}
 		}
-		if f := &in.Resources[links.From].Footprint; links.IsStep {
-			f.Steps = append(f.Steps, ids)
+		if links.IsStep {
+			in.Resources[links.From].Footprint.Steps[filled[links.From]].IDs = ids
+			filled[links.From]++
 		}
 	}
 }

@@ -29,13 +29,13 @@ func (r *run) noteSelection() {
 // takeTurns walks the turns of settle task, until one does not succeed. Afterwards r.results and r.last describe all turns.
 func (r *run) takeTurns(ctx context.Context) {
 	r.turns = task.NewTurns(r.Task, r.scope, r.show.Explain)
-	for i := range r.Task.Turns {
-		if i > 0 && r.state.locked != nil {
-			r.state.Memory = r.state.replay()
-		}
-		r.done = r.turns.Begin(ctx, i)
-		if !r.turns.SkipIfEmpty() && !r.takeTurn(ctx) {
+	for {
+		var hasStarted bool
+		if r.done, hasStarted = r.turns.Next(ctx); !hasStarted || !r.takeTurn(ctx) || !r.turns.HasNext() {
 			break
+		}
+		if r.state.locked != nil {
+			r.state.Memory = r.state.replay()
 		}
 	}
 	r.collectTurns(ctx)

@@ -15,7 +15,6 @@ import (
 
 // Call is the part of a run.Request that only settle task has.
 type Call struct {
-	Turns [][]string // the ids of the named commands of each turn; the matches of a pattern under `steps` share a turn
 	Force bool
 
 	PassesStdin bool // the named commands inherit settle's standard input
@@ -32,6 +31,7 @@ type Call struct {
 	HasDamagedOutput func() bool
 
 	typed []string        // the ids on the command line
+	turns []turn          // see steps.go
 	named map[string]bool // see IsNamed
 }
 
@@ -41,6 +41,8 @@ func New(ids []string, force bool) *Call { return &Call{typed: ids, Force: force
 // IsNamed reports whether a command is named, or a member of a named group. A fact under `for_each` can add members during
 // the run.
 func (c *Call) IsNamed(id string) bool { return c.named[id] }
+
+func (c *Call) isUntyped(r model.Resource) bool { return !slices.Contains(c.typed, r.ID()) }
 
 func (c *Call) addNamed(ids []string) {
 	for _, id := range ids {

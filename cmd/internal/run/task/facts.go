@@ -7,9 +7,9 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// forgetFacts discards the values of the facts that the names of the turn and their dependencies use, so that it reads them again.
+// forgetFacts discards the values of the facts that the last of items and its dependencies use, so that they are read again.
 // An earlier name may have changed them, as in `bump publish`. Only a load without the values shows which facts these are.
-func (s *Turns) forgetFacts(ctx context.Context) {
+func (s *Turns) forgetFacts(ctx context.Context, items []*item) {
 	if !s.run.Project.Facts.HasRead() {
 		return
 	}
@@ -18,7 +18,8 @@ func (s *Turns) forgetFacts(ctx context.Context) {
 		return
 	}
 	var used []string
-	for _, resource := range (model.Selection{Only: s.matchAgain(unread.Whole)}).Select(unread.Whole).Resources {
+	names := listNames(expand(unread.Whole, matchIn(unread.Whole, items)))
+	for _, resource := range (model.Selection{Only: names}).Select(unread.Whole).Resources {
 		if w, waits := resource.Spec.(*model.Waiting); waits {
 			used = append(used, w.Facts...)
 			s.usedFacts[resource.ID()] = w.Facts

@@ -18,7 +18,7 @@ func (c *Call) AdmitGroups(p *scope.Project) *exit.Refusal {
 	selected := p.Manifest.ListIDs()
 	for _, group := range slices.Backward(listSelectedGroups(p, selected)) { // an outer group precedes its items
 		if group.Footprint.Steps != nil {
-			if refused := c.admitSteps(group); refused != nil {
+			if refused := c.admitSteps(p.Whole, group); refused != nil {
 				return refused
 			}
 			continue
@@ -50,13 +50,14 @@ func (c *Call) ListNotes(p *scope.Project, hasTerminal bool) []model.Problem {
 	if c == nil {
 		return slices.Concat(notes, noteOvertaken(p.Manifest), noteListedOrders(p.Manifest, nil))
 	}
-	for i, names := range c.Turns {
-		if groups == nil && !hasOrders && len(names) == 1 {
+	for i, t := range c.turns {
+		names := t.names
+		if t.isEmpty || groups == nil && !hasOrders && len(names) == 1 {
 			continue // selecting each of many names takes long
 		}
 		m := model.Selection{Only: names}.Select(p.Whole)
 		var tail map[string]bool
-		if i == len(c.Turns)-1 {
+		if i == len(c.turns)-1 {
 			tail = c.findTail(p.Whole, m, &model.Memory{})
 		}
 		notes = slices.Concat(notes, noteOvertaken(m), noteListedOrders(m, tail))

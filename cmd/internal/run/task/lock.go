@@ -28,12 +28,12 @@ func mayLeaveLock(whole *model.Manifest, r *model.Resource) bool {
 // MayNeedLockLater reports whether a turn after the first has a resource that needs the lock if it is due. An earlier turn, such
 // as a formatter, may make it due.
 func (c *Call) MayNeedLockLater(whole *model.Manifest) bool {
-	if len(c.Turns) < 2 {
+	if len(c.turns) < 2 {
 		return false
 	}
-	later := model.Selection{Only: slices.Concat(c.Turns[1:]...)}.Select(whole)
+	later := model.Selection{Only: listNames(c.turns[1:])}.Select(whole)
 	return slices.ContainsFunc(later.Resources, func(r model.Resource) bool {
-		return !r.Footprint.IsGroup && !r.Footprint.IsConcurrent && r.Off == ""
+		return (!r.Footprint.IsGroup || hasSteps(&r)) && !r.Footprint.IsConcurrent && r.Off == "" // see turn.isEmpty
 	})
 }
 
@@ -47,7 +47,7 @@ func isInPair(m *model.Manifest, r *model.Resource) bool {
 
 // IsServer reports whether r is the server. Its own exit code becomes settle's.
 func (c *Call) IsServer(r *model.Resource) bool {
-	return c.HasTerminal && slices.Equal(c.Turns[len(c.Turns)-1], []string{r.ID()}) && exec.NeedsNoState(r.Spec)
+	return c.HasTerminal && slices.Equal(c.turns[len(c.turns)-1].names, []string{r.ID()}) && exec.NeedsNoState(r.Spec)
 }
 
 func (c *Call) isFree(whole *model.Manifest, r *model.Resource) bool {
@@ -57,7 +57,7 @@ func (c *Call) isFree(whole *model.Manifest, r *model.Resource) bool {
 // findTail returns the free members of the last turn that no command under the lock waits for. m is the selection of that turn.
 // A command that may be refreshed counts as being under the lock for its dependencies.
 func (c *Call) findTail(whole, m *model.Manifest, memory *model.Memory) map[string]bool {
-	members, tail := listMembers(m, c.Turns[len(c.Turns)-1]), map[string]bool{}
+	members, tail := listMembers(m, c.turns[len(c.turns)-1].names), map[string]bool{}
 	isAwaited := make([]bool, len(m.Resources))
 	for _, n := range slices.Backward(m.Order) {
 		r := &m.Resources[n]
@@ -129,7 +129,11 @@ func (s *Turns) startOnlyFree(act engine.Act, firstTag int) engine.Act {
 			return o, nil
 		case !s.call.isFree(s.run.Project.Whole, t.Resource):
 			s.lacksLock.Store(true)
-			late := exit.Refuse(exit.Later, "%s has become due, and needs the lock: call settle task again", t.ID)
+			advice := "call settle task again"
+			if MayBeNested() {
+				advice = "if the caller of this nested call has the lock, let it run these steps itself"
+			}
+			late := exit.Refuse(exit.Later, "%s has become due, and needs the lock: %s", t.ID, advice)
 			return model.Result{ID: t.ID, Stop: late}, nil
 		}
 		return o, func(ctx context.Context, stage model.Stage) model.Result {

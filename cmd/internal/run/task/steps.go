@@ -9,98 +9,89 @@ import (
 )
 
 // A group with `steps` is a saved command line. The group itself is never walked: a turn for each item replaces it.
+// This file expands the items into turns. Before the run, that gives the selection; rematch.go repeats it for each item.
 
-// ExpandSteps sets c.Turns, and returns the names of all turns. Call it after the early facts are read, which may turn a
-// group off, or add matches to a pattern.
-func (c *Call) ExpandSteps(m *model.Manifest) (names []string) {
-	c.Turns, c.named = c.listAllTurns(m, isExpandable), map[string]bool{}
-	names = slices.Concat(c.Turns...)
+// item is a name on the command line, or an item of `steps`.
+type item struct {
+	model.Step
+
+	group string // the id of the group that has the item, or "" on the command line
+	index int    // in the steps of that group
+}
+
+// turn has the named commands of one walk. The commands that a pattern matches share a turn.
+type turn struct {
+	names   []string
+	items   []*item // the item that selects names is the last, and each other one selects the group of the next
+	isEmpty bool    // a pattern matches nothing; names then has its group
+}
+
+// ExpandSteps sets the turns, and returns all their names. Call it after the early facts are read, which may turn a group off, or
+// add matches to a pattern.
+func (c *Call) ExpandSteps(m *model.Manifest) []string {
+	c.turns, c.named = nil, map[string]bool{}
+	for _, id := range c.typed {
+		c.turns = append(c.turns, expand(m, []*item{{Step: model.Step{IDs: []string{id}}}})...)
+	}
+	names := listNames(c.turns)
 	c.addNamed(listMembers(m, names))
 	return names
 }
 
-func (c *Call) listAllTurns(m *model.Manifest, expands func(*model.Resource) bool) (turns [][]string) {
-	for _, id := range c.typed {
-		turns = append(turns, listTurns(m, []string{id}, expands)...)
+func listNames(turns []turn) (names []string) {
+	for _, t := range turns {
+		names = append(names, t.names...)
 	}
-	return turns
+	return names
 }
 
-// matchAgain returns the names of the current turn in m, a later load. An earlier turn may have created a file, or changed a
-// fact, under `for_each`. A loop over a fact that m has not read has one name.
-func (s *Turns) matchAgain(m *model.Manifest) []string {
-	hasItems := func(r *model.Resource) bool { return r.Footprint.Steps != nil && !isWaiting(r) }
-	if turns := s.call.listAllTurns(m, hasItems); len(turns) == len(s.call.Turns) {
-		hasSteps := func(id string) bool { r := find(m, id); return r != nil && r.Footprint.Steps != nil }
-		if names := turns[s.index]; !slices.ContainsFunc(names, hasSteps) {
-			return names
-		}
+// expand returns the turns of the last of items. Its commands share a turn, and its groups with `steps` follow. A pattern skips
+// its disabled matches, unless it has no other match.
+func expand(m *model.Manifest, items []*item) (turns []turn) {
+	last := items[len(items)-1]
+	if len(last.IDs) == 0 {
+		return []turn{{names: []string{last.group}, items: items, isEmpty: true}}
 	}
-	return s.names // the other turns have changed too, or a condition waits for a fact
-}
-
-// selectMatches updates the names of the turn after a load, and adds new ones to the selection of the run.
-func (s *Turns) selectMatches() {
-	p := s.run.Project
-	previous := s.names
-	if s.names = s.matchAgain(p.Whole); slices.Equal(s.names, previous) {
-		return
-	}
-	if group := find(p.Whole, previous[0]); group != nil && group.Footprint.Steps != nil { // its pattern had no match
-		s.results[group.ID()] = model.Result{ID: group.ID(), Status: model.Stable, Reason: "its steps have rows of their own"}
-	}
-	s.call.Turns[s.index], s.run.Selection.Only = s.names, slices.Concat(s.run.Selection.Only, s.names)
-	p.Manifest = p.Facts.Reselect(p.Whole, p.Manifest, p.Whole, s.run.Selection, nil)
-}
-
-// listTurns returns the turns of one item, which selects ids. The commands share a turn, and the groups with `steps` follow.
-// A pattern skips its disabled matches, unless it has no other match.
-func listTurns(m *model.Manifest, ids []string, expands func(*model.Resource) bool) (turns [][]string) {
 	var commands []string
-	for _, id := range ids {
+	for _, id := range last.IDs {
 		switch r := find(m, id); {
 		case r != nil && r.IsDisabled():
-		case r == nil || !expands(r):
+		case r == nil || !hasSteps(r) || listAwaitedFacts(m, r) != nil:
 			commands = append(commands, id)
 		default:
-			for _, item := range r.Footprint.Steps {
-				if len(item) == 0 { // see SkipIfEmpty
-					turns = append(turns, []string{id})
-				} else {
-					turns = append(turns, listTurns(m, item, expands)...)
-				}
+			for i, step := range r.Footprint.Steps {
+				turns = append(turns, expand(m, slices.Concat(items, []*item{{Step: step, group: id, index: i}}))...)
 			}
 		}
 	}
 	switch {
 	case commands != nil:
-		return slices.Insert(turns, 0, commands)
+		return slices.Insert(turns, 0, turn{names: commands, items: items})
 	case turns == nil: // this turn runs nothing, and says why
-		return [][]string{ids[:1]}
+		return []turn{{names: last.IDs[:1], items: items}}
 	}
 	return turns
 }
 
-// SkipIfEmpty ends the turn if it is for a pattern without matches, and reports whether it has done so. Such a turn has the name
-// of the group, so that matchAgain can fill it.
-func (s *Turns) SkipIfEmpty() bool {
-	group := find(s.Manifest, s.names[0])
-	if group == nil || group.Footprint.Steps == nil || group.IsDisabled() || isWaiting(group) {
-		return false
+func hasSteps(r *model.Resource) bool { return r.Footprint.Steps != nil }
+
+// listAwaitedFacts returns the unread facts on which a group with `steps` depends, or the name of r or of one of its items.
+func listAwaitedFacts(m *model.Manifest, r *model.Resource) (facts []string) {
+	if w, waits := r.Spec.(*model.Waiting); waits && (hasSteps(r) || isUnnamed(r.ID())) {
+		facts = append([]string{}, w.Facts...)
 	}
-	s.results[group.ID()] = model.Result{ID: group.ID(), Status: model.Stable, Reason: "a pattern under steps matches no command"}
-	s.explain(group.Name + ": " + s.results[group.ID()].Reason)
-	return true
+	for _, step := range r.Footprint.Steps {
+		for _, id := range step.IDs {
+			if isUnnamed(id) {
+				facts = append(append([]string{}, facts...), listAwaitedFacts(m, find(m, id))...)
+			}
+		}
+	}
+	return facts
 }
 
-// isExpandable reports whether r is a group with `steps` whose items are all known.
-func isExpandable(r *model.Resource) bool { return r.Footprint.Steps != nil && !awaitsFact(r) }
-
-// awaitsFact reports whether the group, or the name of one of its items, depends on a fact that is not read.
-func awaitsFact(group *model.Resource) bool {
-	isUnnamed := func(id string) bool { return strings.Contains(id, "${") }
-	return isWaiting(group) || slices.ContainsFunc(slices.Concat(group.Footprint.Steps...), isUnnamed)
-}
+// isUnnamed reports whether the id has an expression that a fact has yet to fill, as in a loop over that fact.
+func isUnnamed(id string) bool { return strings.Contains(id, "${") }
 
 // isWaiting reports whether r uses a fact that is not read.
 func isWaiting(r *model.Resource) bool {
@@ -109,12 +100,12 @@ func isWaiting(r *model.Resource) bool {
 }
 
 // admitSteps refuses a selected group with `steps` that no turns have replaced. A walk would ignore the order of its items.
-func (c *Call) admitSteps(group *model.Resource) *exit.Refusal {
+func (c *Call) admitSteps(m *model.Manifest, group *model.Resource) *exit.Refusal {
 	switch {
 	case c == nil:
 		return exit.Refuse(exit.Usage, "%s has steps, which only settle task runs: use settle task %[1]s, with --dry-run for a plan",
 			group.Name)
-	case awaitsFact(group) && c.IsNamed(group.ID()):
+	case listAwaitedFacts(m, group) != nil && c.IsNamed(group.ID()):
 		return exit.Refuse(exit.Invalid, "%s: the steps of %s depend on a fact that cannot be read before the run: "+
 			"run what the fact requires first, or move the condition to the commands", group.Pos, group.Name)
 	}

@@ -12,16 +12,18 @@ import (
 	"github.com/settle-cm/settle/model/engine"
 )
 
-// Turns runs the turns of a Call. For each turn, package run calls Begin, walks Manifest through Wrap, and calls End.
+// Turns runs the turns of a Call. For each turn, package run calls Next, walks Manifest through Wrap, and calls End.
 type Turns struct {
 	// These describe the current turn.
 	Manifest *model.Manifest // the named commands and their dependencies
 	names    []string        // the ids of the named commands
 	members  []string        // see listMembers
-	index    int             // in Call.Turns
+	index    int             // in Call.turns; -1 before the first
 	isLast   bool
 
 	latest     []model.Result          // of the turn that has ended last
+	isComplete bool                    // the last turn has succeeded
+	walked     []model.Resource        // the names on the command line, and the resources that have acted
 	pending    string                  // in a plan: the id of the last resource that an earlier turn would change
 	tail       sync.Map                // the ids of the commands that start after the lock; see lock.go
 	beforeTail map[string]model.Result // nil until the tail starts; then the results of the rest of its turn
@@ -38,21 +40,36 @@ type Turns struct {
 // NewTurns returns the Turns of a call. explain prints a line about its progress.
 func NewTurns(call *Call, run *scope.Run, explain func(line string)) *Turns {
 	return &Turns{
-		call: call, run: run, explain: explain,
+		call: call, run: run, explain: explain, index: -1,
 		results: map[string]model.Result{}, usedFacts: map[string][]string{}, ranWith: map[string]map[string]model.Reading{},
 	}
 }
 
-// Begin starts turn i. It returns the results of the resources that the turn must not walk.
-func (s *Turns) Begin(ctx context.Context, i int) (done map[string]model.Result) {
-	s.index, s.names, s.isLast = i, s.call.Turns[i], i == len(s.call.Turns)-1
-	if i > 0 && needsReload(s.run.Project) {
-		s.forgetFacts(ctx)
-		_ = s.run.LoadAgain(ctx) // discards what types have cached; on error, the loaded manifest is kept
-		s.selectMatches()
+// HasNext reports whether a turn follows the current one.
+func (s *Turns) HasNext() bool { return s.index+1 < len(s.call.turns) }
+
+// Next starts the next turn, and returns the results of the resources that it must not walk. It reports false if no turn is
+// left, or if the next one cannot be expanded.
+func (s *Turns) Next(ctx context.Context) (done map[string]model.Result, hasStarted bool) {
+	for s.HasNext() {
+		if s.index++; s.index == 0 {
+			s.walked = slices.DeleteFunc(slices.Clone(s.run.Project.Whole.Resources), s.call.isUntyped)
+		} else if needsReload(s.run.Project) {
+			if err := s.expandAgain(ctx); err != nil {
+				s.failName(err)
+				return nil, false
+			}
+		}
+		if t := s.call.turns[s.index]; t.isEmpty {
+			s.explainEmpty(t)
+			s.isComplete = !s.HasNext()
+			continue
+		}
+		s.names, s.isLast = s.call.turns[s.index].names, !s.HasNext()
+		s.use(model.Selection{Only: s.names}.Select(s.run.Project.Whole))
+		return skipIfDisabled(s.Manifest, s.names[0]), true
 	}
-	s.use(model.Selection{Only: s.names}.Select(s.run.Project.Whole))
-	return skipIfDisabled(s.Manifest, s.names[0])
+	return nil, false
 }
 
 // needsReload reports whether an earlier turn may have changed what a load finds: a fact, the matches of files(), or what a
@@ -66,7 +83,6 @@ func needsReload(p *scope.Project) bool {
 // these facts.
 func (s *Turns) Reselect(previous *model.Manifest) {
 	p := s.run.Project
-	s.selectMatches()
 	s.use(p.Facts.Reselect(previous, s.Manifest, p.Whole, model.Selection{Only: s.names}, nil))
 }
 
@@ -104,29 +120,40 @@ func (s *Turns) End(results []model.Result) bool {
 		}
 	}
 	readings := maps.Clone(s.run.Project.Facts.Readings)
-	for _, o := range results {
+	for n, o := range results {
 		if _, isStored := s.beforeTail[o.ID]; isStored {
 			continue
 		}
 		if hasRun(&o) {
-			s.ranWith[o.ID] = readings
+			s.ranWith[o.ID], s.walked = readings, append(s.walked, s.Manifest.Resources[n])
 		}
 		s.results[o.ID] = mergeTurns(s.results[o.ID], o)
 	}
 	for _, n := range s.Manifest.Order {
-		if results[n].Pending || s.Manifest.Resources[n].Footprint.IsConcurrent && results[n].Status.IsDue() { // such as a formatter
+		mayEdit := s.Manifest.Resources[n].Footprint.IsConcurrent && results[n].Status.IsDue() // a formatter may be concurrent
+		if results[n].Pending || mayEdit {
 			s.pending = results[n].ID
 		}
 	}
-	return s.call.MayGoOn() && !slices.ContainsFunc(results, func(o model.Result) bool { return o.Blocks() })
+	hasSucceeded := s.call.MayGoOn() && !slices.ContainsFunc(results, func(o model.Result) bool { return o.Blocks() })
+	s.isComplete = hasSucceeded && s.isLast
+	return hasSucceeded
 }
 
 // Finish returns one result for each selected resource, which describes all turns.
 func (s *Turns) Finish() map[string]model.Result {
 	s.run.Project.Forced = nil
+	s.reportRemoved()
 	done := map[string]model.Result{}
 	for id := range s.run.Project.Manifest.ListIDs() {
-		o := s.results[id] // model.NotReached if no turn had it
+		o, hasResult := s.results[id] // model.NotReached if no turn had it
+		switch {
+		case hasResult:
+		case s.isComplete:
+			o = model.Result{Status: model.Stable, Reason: "it has nothing to run"}
+		case !s.call.MayGoOn():
+			o = model.Result{Status: model.Skipped, Reason: afterDamage}
+		}
 		o.ID = id
 		done[id] = o
 	}
@@ -134,9 +161,9 @@ func (s *Turns) Finish() map[string]model.Result {
 }
 
 // skipIfDisabled returns results for the dependencies of a named command whose condition is false, so that they do not run.
-// A group with `steps` gets a turn only if it has nothing to run, so it counts too. For any other command it returns nil.
+// For any other command it returns nil.
 func skipIfDisabled(m *model.Manifest, name string) map[string]model.Result {
-	if r := find(m, name); r == nil || !r.IsDisabled() && r.Footprint.Steps == nil {
+	if r := find(m, name); r == nil || !r.IsDisabled() {
 		return nil
 	}
 	done := map[string]model.Result{}
@@ -147,6 +174,8 @@ func skipIfDisabled(m *model.Manifest, name string) map[string]model.Result {
 	return done
 }
 
+const afterDamage = "the output of an earlier command is corrupt"
+
 // stopAfterDamage wraps act so that only closers start after settle has altered binary output. Another command might delete what
 // that output was meant to save.
 func (s *Turns) stopAfterDamage(act engine.Act) engine.Act {
@@ -154,7 +183,7 @@ func (s *Turns) stopAfterDamage(act engine.Act) engine.Act {
 		if s.call.MayGoOn() || t.Resource.IsCloser() {
 			return act(ctx, t)
 		}
-		return model.Result{ID: t.ID, Status: model.Skipped, Reason: "the output of an earlier command is corrupt"}, nil
+		return model.Result{ID: t.ID, Status: model.Skipped, Reason: afterDamage}, nil
 	}
 }
 

@@ -1,0 +1,129 @@
+package task
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// An earlier turn may create a file or change a fact, and so change a `for_each` or a `when`. Each item is therefore expanded
+// again when the call reaches it.
+
+// expandAgain loads the manifest again, and replaces the turns of the outermost item that begins with the current turn.
+func (s *Turns) expandAgain(ctx context.Context) error {
+	turns, p := s.call.turns, s.run.Project
+	items, previous := turns[s.index].items, turns[s.index-1].items
+	shared := 0
+	for shared < min(len(items), len(previous)) && items[shared] == previous[shared] {
+		shared++
+	}
+	items = items[:min(shared+1, len(items))]
+	reached, end := items[len(items)-1], s.index
+	for end < len(turns) && slices.Contains(turns[end].items, reached) {
+		end++
+	}
+	s.forgetFacts(ctx, items)
+	fresh, err := s.expandWithFacts(ctx, items)
+	if err != nil && slices.ContainsFunc(turns[s.index].items, isPattern) {
+		return err
+	}
+	if names := listNames(fresh); !slices.Equal(names, listNames(turns[s.index:end])) {
+		s.selectAlso(names)
+	}
+	s.call.turns = slices.Replace(turns, s.index, end, fresh...)
+	return findUnrunnable(p.Whole, fresh[0])
+}
+
+func isPattern(it *item) bool { return strings.Contains(it.Text, "*") }
+
+// expandWithFacts loads the manifest, reads the facts on which the turns of the last of items depend, and returns these turns. If
+// a load fails, it also returns the error, and the turns are those of the last valid load.
+func (s *Turns) expandWithFacts(ctx context.Context, items []*item) ([]turn, error) {
+	p := s.run.Project
+	for {
+		err := s.run.LoadAgain(ctx) // also discards what types have cached
+		turns := expand(p.Whole, matchIn(p.Whole, items))
+		var awaited []string
+		for _, t := range turns {
+			for _, id := range t.names {
+				if r := find(p.Whole, id); r != nil && (hasSteps(r) || len(t.items) > 1) {
+					awaited = append(awaited, listAwaitedFacts(p.Whole, r)...)
+				}
+			}
+		}
+		if err != nil || awaited == nil {
+			return turns, err
+		}
+		s.selectAlso(listNames(turns)) // requests the facts
+		if !p.Facts.Read(ctx, awaited, s.results) {
+			return turns, nil
+		}
+	}
+}
+
+// matchIn returns items with a copy of the last one that has its matches in m. That item stays as it is if m lacks its group.
+func matchIn(m *model.Manifest, items []*item) []*item {
+	last := *items[len(items)-1]
+	if group := find(m, last.group); group != nil && last.index < len(group.Footprint.Steps) && !isWaiting(group) {
+		last.Step = group.Footprint.Steps[last.index]
+	}
+	return slices.Concat(items[:len(items)-1], []*item{&last})
+}
+
+// findUnrunnable returns an error if a walk of the turn would pass without running one of its steps.
+func findUnrunnable(m *model.Manifest, t turn) error {
+	for _, id := range t.names {
+		switch r := find(m, id); {
+		case t.isEmpty:
+		case r == nil && len(t.items) > 1:
+			return fmt.Errorf("an earlier step has removed %s from the manifest", id)
+		case r != nil && hasSteps(r) && !r.IsDisabled():
+			return errors.New("the steps of " + id + " depend on a fact that cannot be read")
+		}
+	}
+	return nil
+}
+
+// selectAlso adds resources to the selection of the run.
+func (s *Turns) selectAlso(ids []string) {
+	p := s.run.Project
+	s.run.Selection.Only = slices.Concat(s.run.Selection.Only, ids)
+	p.Manifest = p.Facts.Reselect(p.Whole, p.Manifest, p.Whole, s.run.Selection, nil)
+}
+
+// failName reports err as the failure of the name on the command line that the current turn belongs to.
+func (s *Turns) failName(err error) {
+	id := s.call.turns[s.index].items[0].IDs[0]
+	s.selectAlso([]string{id})
+	s.results[id] = model.Result{ID: id, Status: model.Failed, Reason: err.Error()}
+}
+
+// explainEmpty says that the pattern of t matches nothing.
+func (s *Turns) explainEmpty(t turn) {
+	it := t.items[len(t.items)-1]
+	line := strings.TrimPrefix(it.group, "exec#") + ": the step " + it.Text + " matches no command"
+	if s.pending != "" {
+		line += " now; it is matched again after " + s.pending
+	}
+	s.explain(line)
+}
+
+// reportRemoved adds the commands to the selection that have run or failed, but that a later load lacks, so that the report has them.
+func (s *Turns) reportRemoved() {
+	m := *s.run.Project.Manifest
+	ids := m.ListIDs()
+	m.Resources, m.Order = slices.Clip(m.Resources), slices.Clip(m.Order)
+	for _, r := range s.walked {
+		if o := s.results[r.ID()]; !ids[r.ID()] && (o.Acted || o.Blocks() && o.Status != model.NotReached) {
+			r.Upstream, r.Subscribers, r.Pair, ids[r.ID()] = nil, nil, nil, true
+			m.Resources, m.Order = append(m.Resources, r), append(m.Order, len(m.Resources))
+		}
+	}
+	if len(m.Resources) > len(s.run.Project.Manifest.Resources) {
+		s.run.Project.Manifest = &m
+	}
+}
