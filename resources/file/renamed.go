@@ -27,13 +27,7 @@ func MoveSecretMarks(
 	var newOwners []*model.Resource
 	isSamePath := map[*model.Resource]bool{} // the new owner has the path of the marked resource
 	for _, id := range marked {
-		pathSum := findPathSum(memory.LastStates[id])
-		if pathSum == "" { // 0.10 stored only the mark for a file that needed no change
-			pathSum = sumPathOf(findRecordedPath(id, "", listFound(), sumKey), sumKey)
-		}
-		if n := slices.IndexFunc(whole.Resources, func(r model.Resource) bool { return r.ID() == id }); pathSum == "" && n >= 0 {
-			pathSum = sumOwnedPath(&whole.Resources[n], sumKey) // and for a sensitive tree
-		}
+		pathSum := findMarkedSum(whole, id, memory.LastStates[id], listFound, sumKey)
 		isSame := func(r *model.Resource) bool {
 			return (r.ID() == id || r.AliasID() == id) && sumOwnedPath(r, sumKey) == pathSum
 		}
@@ -47,11 +41,9 @@ func MoveSecretMarks(
 				isSamePath[r] = isSamePath[r] || sumOwnedPath(r, sumKey) == pathSum
 			}
 		default: // a tree keeps its mark, and a new resource below it may have taken over the file with the secret
-			for _, r := range found {
-				if findPathSum(memory.LastStateOf(r)) != sumOwnedPath(r, sumKey) && !isSame(r) {
-					newOwners = append(newOwners, r)
-				}
-			}
+			newOwners = append(newOwners, slices.DeleteFunc(slices.Clone(found), func(r *model.Resource) bool {
+				return isSame(r) || findPathSum(memory.LastStateOf(r)) == sumOwnedPath(r, sumKey)
+			})...)
 		}
 	}
 	for _, record := range dropped { // first, because two resources may have exchanged their names
@@ -68,6 +60,19 @@ func MoveSecretMarks(
 	}
 	isNewOwner := func(r model.Record) bool { return memory.LastStates[r.ID] != "" }
 	return append(records, slices.DeleteFunc(dropped, isNewOwner)...) // last, so that a truncated journal loses no mark
+}
+
+// findMarkedSum returns the sum of the path that the mark of resource id is about. 0.10 stored only the mark for a file that
+// needed no change, and for a sensitive tree.
+func findMarkedSum(whole *model.Manifest, id, state string, listFound func() []*model.Creation, key []byte) string {
+	if sum := findPathSum(state); sum != "" {
+		return sum
+	}
+	path := findRecordedPath(id, "", listFound(), key)
+	if n := slices.IndexFunc(whole.Resources, func(r model.Resource) bool { return r.ID() == id }); path == "" && n >= 0 {
+		path = findOwnedPath(&whole.Resources[n])
+	}
+	return sumPathOf(path, key)
 }
 
 // KeepSecretMarks filters the result of model.Memory.DropLastStates, so that MoveSecretMarks still finds a mark in a later

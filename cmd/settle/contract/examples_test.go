@@ -14,7 +14,8 @@ import (
 // The examples for a server pass as they are under --confirm, on a terminal of 80 columns.
 func TestExamplesUnderConfirm(t *testing.T) {
 	m := machine.StartOffline(t) // they listen on all addresses
-	m.Shell(t, "dpkg --purge openssh-server") // the machine begins with the host's packages, and an installed sshd adds diffs to the plan
+	// The machine begins with the host's packages, and an installed sshd would add diffs to the plan.
+	m.Shell(t, "dpkg --purge openssh-server")
 	m.Download(t, "openssh-server sudo iproute2 cron nginx")
 	for _, example := range []struct{ path, verify string }{
 		{"server.yaml", "sshd -T | grep -x 'passwordauthentication no'"},
