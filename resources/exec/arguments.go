@@ -31,7 +31,7 @@ const passInVariable = "pass the value in a variable instead"
 
 // decodeArguments appends the words of settle task, or else the words under `arguments`, to c.argv. It needs the decoded undo.
 func (c *command) decodeArguments(b *model.Body) {
-	b.Footprint.TakesArguments = b.Has("arguments") || slices.Contains(b.Unknown, "arguments")
+	b.Footprint.TakesArguments = declares(b, "arguments")
 	if !b.Has("arguments") || len(c.argv) == 0 {
 		return
 	}

@@ -1,8 +1,6 @@
 package exec
 
 import (
-	"slices"
-
 	"github.com/settle-cm/settle/model"
 )
 
@@ -29,8 +27,8 @@ func (c *command) decodeConcurrent(b *model.Body) {
 		name  string
 		isSet bool
 	}{
-		{"inputs", b.Has("inputs") || slices.Contains(b.Unknown, "inputs")},
-		{"creates", b.Has("creates") || slices.Contains(b.Unknown, "creates")},
+		{"inputs", declares(b, "inputs")},
+		{"creates", declares(b, "creates")},
 		{"undo", c.undo != nil && c.undo.word != "skip"},
 		{"closes", b.Has("closes")},
 		{"reboots", c.reboots},

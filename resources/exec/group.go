@@ -49,7 +49,12 @@ func decodeGroup(b *model.Body) model.Spec {
 	return group{}
 }
 
-func hasSteps(b *model.Body) bool { return b.Has("steps") || slices.Contains(b.Unknown, "steps") }
+func hasSteps(b *model.Body) bool { return declares(b, "steps") }
+
+// declares reports whether b has a property, also if its value waits for a fact.
+func declares(b *model.Body, property string) bool {
+	return b.Has(property) || slices.Contains(b.Unknown, property)
+}
 
 // checkSteps refuses what contradicts `steps`. Package manifests resolves the items.
 func checkSteps(b *model.Body) {

@@ -37,7 +37,7 @@ The manifest needs a name, so that both directories have the same state. An abso
 
 // decodeOutputs reads `generates` and `relocatable`.
 func (i *inputs) decodeOutputs(b *model.Body) {
-	if !b.Has("inputs") && !slices.Contains(b.Unknown, "inputs") {
+	if !declares(b, "inputs") {
 		if b.Has("generates") {
 			b.Refuse("generates", "generates needs inputs", "add the files that the command reads as inputs, or write creates")
 		}

@@ -6,7 +6,8 @@ import (
 )
 
 // DescribeReach returns how a run of spec affects another checkout that shares the state. isStandalone is set for a command
-// that needs no refresh and has no undo. isBound is set if the digest of its `inputs` includes the path of the checkout, so
+// that needs no refresh, has no undo and does not reboot.
+// isBound is set if the digest of its `inputs` includes the path of the checkout, so
 // that a success in one checkout makes it due in the other checkout.
 func DescribeReach(spec model.Spec) (isStandalone, isBound bool) {
 	if guarded, ok := spec.(model.Guarded); ok { // by a role instance

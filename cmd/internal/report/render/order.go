@@ -7,7 +7,7 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// listInOrder returns the indexes of r.Resources. The resources of a plan exchange their places to get the order of the apply,
+// listInOrder returns the indexes of r.Resources. The resources of a plan are sorted into the order of the apply,
 // so that a reviewer can check that order. A resource without a position, such as a hook of a rollout, keeps its place.
 func listInOrder(r *model.Report) []int {
 	order, numbered := make([]int, len(r.Resources)), []int(nil)

@@ -277,7 +277,7 @@ func (j *ruleInput) findOtherHostName() *Finding {
 		"correct the address, or give it its present name with apply --adopt")
 }
 
-// hasRival reports whether the state belongs to another manifest file, which this run does not take it over from.
+// hasRival reports whether the state belongs to another manifest file, and this run does not adopt it.
 func (j *ruleInput) hasRival() bool {
 	if j.State.SameNameFile == "" || j.State.NewName != "" {
 		return false

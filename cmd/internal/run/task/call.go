@@ -42,8 +42,6 @@ func New(ids []string, force bool) *Call { return &Call{typed: ids, Force: force
 // the run.
 func (c *Call) IsNamed(id string) bool { return c.named[id] }
 
-func (c *Call) isUntyped(r model.Resource) bool { return !slices.Contains(c.typed, r.ID()) }
-
 func (c *Call) addNamed(ids []string) {
 	for _, id := range ids {
 		c.named[id] = true

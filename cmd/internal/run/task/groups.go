@@ -17,7 +17,7 @@ import (
 func (c *Call) AdmitGroups(p *scope.Project) *exit.Refusal {
 	selected := p.Manifest.ListIDs()
 	for _, group := range slices.Backward(listSelectedGroups(p, selected)) { // an outer group precedes its items
-		if group.Footprint.Steps != nil {
+		if hasSteps(group) {
 			if refused := c.admitSteps(p.Whole, group); refused != nil {
 				return refused
 			}
@@ -42,7 +42,7 @@ func (c *Call) ListNotes(p *scope.Project, hasTerminal bool) []model.Problem {
 	notes, selected := notePaths(p), p.Manifest.ListIDs()
 	groups := listSelectedGroups(p, selected)
 	for _, group := range groups {
-		if leftOut, _ := listLeftOut(p.Whole, group, selected); leftOut != nil && group.Footprint.Steps == nil {
+		if leftOut, _ := listLeftOut(p.Whole, group, selected); leftOut != nil && !hasSteps(group) {
 			notes = append(notes, newNote(group, describeLeftOut(leftOut), adviseOnPattern))
 		}
 	}
@@ -150,7 +150,7 @@ func noteListedOrders(m *model.Manifest, tail map[string]bool) (notes []model.Pr
 	}
 	for n := range m.Resources {
 		group := &m.Resources[n]
-		if !group.Footprint.IsGroup || group.Footprint.Steps != nil || group.Off != "" {
+		if !group.Footprint.IsGroup || hasSteps(group) || group.Off != "" {
 			continue
 		}
 		listed, ahead := findSwapped(m, group, position)

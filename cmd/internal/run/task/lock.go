@@ -33,7 +33,8 @@ func (c *Call) MayNeedLockLater(whole *model.Manifest) bool {
 	}
 	later := model.Selection{Only: listNames(c.turns[1:])}.Select(whole)
 	return slices.ContainsFunc(later.Resources, func(r model.Resource) bool {
-		return (!r.Footprint.IsGroup || hasSteps(&r)) && !r.Footprint.IsConcurrent && r.Off == "" // see turn.isEmpty
+		// A group with `steps` stands for a pattern without matches, which may later match any command.
+		return (!r.Footprint.IsGroup || hasSteps(&r)) && !r.Footprint.IsConcurrent && r.Off == ""
 	})
 }
 
@@ -75,7 +76,7 @@ func (c *Call) findTail(whole, m *model.Manifest, memory *model.Memory) map[stri
 
 // PredictTail returns the commands of the current turn that start after the lock is released.
 func (s *Turns) PredictTail() map[string]bool {
-	if !s.isLast {
+	if s.HasNext() {
 		return nil
 	}
 	return s.call.findTail(s.run.Project.Whole, s.Manifest, s.run.Memory)
@@ -83,7 +84,7 @@ func (s *Turns) PredictTail() map[string]bool {
 
 // leaveTail wraps act so that the last turn under the lock skips the tail.
 func (s *Turns) leaveTail(act engine.Act) engine.Act {
-	if !s.isLast || s.run.Journal == nil {
+	if s.HasNext() || s.run.Journal == nil {
 		return act
 	}
 	tail := s.PredictTail()

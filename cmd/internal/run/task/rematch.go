@@ -28,6 +28,7 @@ func (s *Turns) expandAgain(ctx context.Context) error {
 	}
 	s.forgetFacts(ctx, items)
 	fresh, err := s.expandWithFacts(ctx, items)
+	// An exact name can use the last valid load, as in `clean build` if clean deletes a directory that the manifest lists.
 	if err != nil && slices.ContainsFunc(turns[s.index].items, isPattern) {
 		return err
 	}
@@ -65,7 +66,7 @@ func (s *Turns) expandWithFacts(ctx context.Context, items []*item) ([]turn, err
 	}
 }
 
-// matchIn returns items with a copy of the last one that has its matches in m. That item stays as it is if m lacks its group.
+// matchIn returns a copy of items in which the last item has its ids from m, unless m lacks its group.
 func matchIn(m *model.Manifest, items []*item) []*item {
 	last := *items[len(items)-1]
 	if group := find(m, last.group); group != nil && last.index < len(group.Footprint.Steps) && !isWaiting(group) {
@@ -76,9 +77,11 @@ func matchIn(m *model.Manifest, items []*item) []*item {
 
 // findUnrunnable returns an error if a walk of the turn would pass without running one of its steps.
 func findUnrunnable(m *model.Manifest, t turn) error {
+	if t.isEmpty {
+		return nil
+	}
 	for _, id := range t.names {
 		switch r := find(m, id); {
-		case t.isEmpty:
 		case r == nil && len(t.items) > 1:
 			return fmt.Errorf("an earlier step has removed %s from the manifest", id)
 		case r != nil && hasSteps(r) && !r.IsDisabled():
@@ -112,12 +115,21 @@ func (s *Turns) explainEmpty(t turn) {
 	s.explain(line)
 }
 
-// reportRemoved adds the commands to the selection that have run or failed, but that a later load lacks, so that the report has them.
-func (s *Turns) reportRemoved() {
+// rememberTyped adds the names on the command line to s.mustReport, so that failName has a row even if a later load lacks them.
+func (s *Turns) rememberTyped() {
+	for _, id := range s.call.typed {
+		if r := find(s.run.Project.Whole, id); r != nil {
+			s.mustReport = append(s.mustReport, *r)
+		}
+	}
+}
+
+// keepRemovedForReport adds the commands to the selection that have run or failed, but that a later load lacks.
+func (s *Turns) keepRemovedForReport() {
 	m := *s.run.Project.Manifest
 	ids := m.ListIDs()
 	m.Resources, m.Order = slices.Clip(m.Resources), slices.Clip(m.Order)
-	for _, r := range s.walked {
+	for _, r := range s.mustReport {
 		if o := s.results[r.ID()]; !ids[r.ID()] && (o.Acted || o.Blocks() && o.Status != model.NotReached) {
 			r.Upstream, r.Subscribers, r.Pair, ids[r.ID()] = nil, nil, nil, true
 			m.Resources, m.Order = append(m.Resources, r), append(m.Order, len(m.Resources))

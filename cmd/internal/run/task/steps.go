@@ -22,7 +22,7 @@ type item struct {
 // turn has the named commands of one walk. The commands that a pattern matches share a turn.
 type turn struct {
 	names   []string
-	items   []*item // the item that selects names is the last, and each other one selects the group of the next
+	items   []*item // the path from the command line down to the step that selects names
 	isEmpty bool    // a pattern matches nothing; names then has its group
 }
 
@@ -76,13 +76,14 @@ func expand(m *model.Manifest, items []*item) (turns []turn) {
 func hasSteps(r *model.Resource) bool { return r.Footprint.Steps != nil }
 
 // listAwaitedFacts returns the unread facts on which a group with `steps` depends, or the name of r or of one of its items.
+// The result is nil only if all of these are known.
 func listAwaitedFacts(m *model.Manifest, r *model.Resource) (facts []string) {
-	if w, waits := r.Spec.(*model.Waiting); waits && (hasSteps(r) || isUnnamed(r.ID())) {
+	if w, waits := r.Spec.(*model.Waiting); waits && (hasSteps(r) || hasUnresolvedName(r.ID())) {
 		facts = append([]string{}, w.Facts...)
 	}
 	for _, step := range r.Footprint.Steps {
 		for _, id := range step.IDs {
-			if isUnnamed(id) {
+			if hasUnresolvedName(id) {
 				facts = append(append([]string{}, facts...), listAwaitedFacts(m, find(m, id))...)
 			}
 		}
@@ -90,8 +91,8 @@ func listAwaitedFacts(m *model.Manifest, r *model.Resource) (facts []string) {
 	return facts
 }
 
-// isUnnamed reports whether the id has an expression that a fact has yet to fill, as in a loop over that fact.
-func isUnnamed(id string) bool { return strings.Contains(id, "${") }
+// hasUnresolvedName reports whether the id has an expression that a fact has yet to fill, as in a loop over that fact.
+func hasUnresolvedName(id string) bool { return strings.Contains(id, "${") }
 
 // isWaiting reports whether r uses a fact that is not read.
 func isWaiting(r *model.Resource) bool {

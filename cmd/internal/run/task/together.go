@@ -29,9 +29,9 @@ func countConcurrent(m *model.Manifest, counts func(id string) bool) (count int)
 	return count
 }
 
-// shareTerminal wraps act so that commands which start together do not get the terminal. It prints a line for each that succeeds
+// withholdTerminal wraps act so that commands which start together do not get the terminal. It prints a line for each that succeeds
 // before the last one, because the output of the others would hide that a watcher has ended.
-func (s *Turns) shareTerminal(act engine.Act) engine.Act {
+func (s *Turns) withholdTerminal(act engine.Act) engine.Act {
 	if !s.StartsTogether() {
 		return act
 	}

@@ -19,11 +19,10 @@ type Turns struct {
 	names    []string        // the ids of the named commands
 	members  []string        // see listMembers
 	index    int             // in Call.turns; -1 before the first
-	isLast   bool
 
 	latest     []model.Result          // of the turn that has ended last
 	isComplete bool                    // the last turn has succeeded
-	walked     []model.Resource        // the names on the command line, and the resources that have acted
+	mustReport []model.Resource        // the names on the command line, and the resources that have acted
 	pending    string                  // in a plan: the id of the last resource that an earlier turn would change
 	tail       sync.Map                // the ids of the commands that start after the lock; see lock.go
 	beforeTail map[string]model.Result // nil until the tail starts; then the results of the rest of its turn
@@ -53,7 +52,7 @@ func (s *Turns) HasNext() bool { return s.index+1 < len(s.call.turns) }
 func (s *Turns) Next(ctx context.Context) (done map[string]model.Result, hasStarted bool) {
 	for s.HasNext() {
 		if s.index++; s.index == 0 {
-			s.walked = slices.DeleteFunc(slices.Clone(s.run.Project.Whole.Resources), s.call.isUntyped)
+			s.rememberTyped()
 		} else if needsReload(s.run.Project) {
 			if err := s.expandAgain(ctx); err != nil {
 				s.failName(err)
@@ -65,7 +64,7 @@ func (s *Turns) Next(ctx context.Context) (done map[string]model.Result, hasStar
 			s.isComplete = !s.HasNext()
 			continue
 		}
-		s.names, s.isLast = s.call.turns[s.index].names, !s.HasNext()
+		s.names = s.call.turns[s.index].names
 		s.use(model.Selection{Only: s.names}.Select(s.run.Project.Whole))
 		return skipIfDisabled(s.Manifest, s.names[0]), true
 	}
@@ -90,7 +89,7 @@ func (s *Turns) Reselect(previous *model.Manifest) {
 func (s *Turns) use(m *model.Manifest) {
 	s.Manifest, s.members = m, listMembers(m, s.names)
 	s.call.addNamed(s.members)
-	if named := find(m, s.names[0]); named != nil && s.isLast && s.call.IsServer(named) {
+	if named := find(m, s.names[0]); named != nil && !s.HasNext() && s.call.IsServer(named) {
 		s.call.Server = named.ID()
 	}
 	if s.call.Force {
@@ -108,7 +107,7 @@ func (s *Turns) HasActed(id string) bool { return s.results[id].Acted }
 func (s *Turns) Wrap(act engine.Act, firstTag int) engine.Act {
 	act = s.doubtAfterEarlierTurns(s.skipRepeats(act))
 	act = s.stopAfterDamage(s.passStdin(s.oweForced(act)))
-	return s.leaveTail(s.shareTerminal(s.startOnlyFree(act, firstTag)))
+	return s.leaveTail(s.withholdTerminal(s.startOnlyFree(act, firstTag)))
 }
 
 // End stores the results of the turn, and reports whether they allow the next turn.
@@ -125,7 +124,7 @@ func (s *Turns) End(results []model.Result) bool {
 			continue
 		}
 		if hasRun(&o) {
-			s.ranWith[o.ID], s.walked = readings, append(s.walked, s.Manifest.Resources[n])
+			s.ranWith[o.ID], s.mustReport = readings, append(s.mustReport, s.Manifest.Resources[n])
 		}
 		s.results[o.ID] = mergeTurns(s.results[o.ID], o)
 	}
@@ -136,14 +135,14 @@ func (s *Turns) End(results []model.Result) bool {
 		}
 	}
 	hasSucceeded := s.call.MayGoOn() && !slices.ContainsFunc(results, func(o model.Result) bool { return o.Blocks() })
-	s.isComplete = hasSucceeded && s.isLast
+	s.isComplete = hasSucceeded && !s.HasNext()
 	return hasSucceeded
 }
 
 // Finish returns one result for each selected resource, which describes all turns.
 func (s *Turns) Finish() map[string]model.Result {
 	s.run.Project.Forced = nil
-	s.reportRemoved()
+	s.keepRemovedForReport()
 	done := map[string]model.Result{}
 	for id := range s.run.Project.Manifest.ListIDs() {
 		o, hasResult := s.results[id] // model.NotReached if no turn had it

@@ -33,7 +33,7 @@ func (d Dir) copiesDir() string { return d.backupDir + d.nameCopies() }
 // copyAll copies the files to the backup of copies.
 func (d Dir) copyAll(paths []string) error {
 	for _, path := range paths {
-		if err := files.BackupAs(path, path, d.copiesDir()); err != nil {
+		if err := files.Backup(path, d.copiesDir()); err != nil {
 			return fmt.Errorf("%w: %w", ErrNoCopy, err)
 		}
 	}
