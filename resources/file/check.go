@@ -353,7 +353,7 @@ func (f *file) declaredText(c *comparison) (string, error) {
 
 // copiesSecret reports whether a source has a secret, as far as a diff shows it.
 func (f *file) copiesSecret(c *comparison) bool {
-	if c.source == "" || f.w.Redact == nil {
+	if c.source == "" || f.w.Redact == nil || f.w.HasSecrets != nil && !f.w.HasSecrets() {
 		return false
 	}
 	text, _ := f.declaredText(c) // the copy reports the error

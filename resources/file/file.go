@@ -55,6 +55,8 @@ type Options struct {
 	EndsLogins func(ctx context.Context, path, owner, group string, mode uint32) string
 	// KeyFiles returns the authorized_keys of all accounts. It is set together with EndsLogins.
 	KeyFiles func(ctx context.Context) []string
+	// HasSecrets reports whether Redact knows any secret, so that sources have to be searched. If nil, they always are.
+	HasSecrets func() bool
 	// ForbidsCopies reports whether the user has set undo to never. A replaced file then gets no backup unless it has
 	// `backup: true`. It may be nil.
 	ForbidsCopies func() bool
