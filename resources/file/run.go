@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 	"slices"
+	"strings"
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
@@ -16,19 +17,19 @@ import (
 // Run compares every declared path again and changes those that differ.
 func (f *file) Run(ctx context.Context, stage model.Stage) (model.Effect, error) {
 	effect := model.Effect{Unchanged: true}
-	hasSecret := heldSecret(stage.LastState)
+	keepsMark, foundSecret := heldSecret(stage.LastState), false
 	err := f.visit(nil, func(p desired) error {
 		if ctx.Err() != nil {
 			return context.Cause(ctx)
 		}
 		c, err := f.compare(ctx, p)
 		if err != nil || !c.differs() {
-			hasSecret = hasSecret || err == nil && f.copiesSecret(c)
+			foundSecret = foundSecret || err == nil && f.copiesSecret(c)
 			return err
 		}
 		effect.Unchanged = false
 		keepsContent := !c.showsContent && !c.replace || f.recurse // a tree keeps that of its other files
-		hasSecret = hasSecret && keepsContent || f.declaresSecret() || f.copiesSecret(c)
+		keepsMark, foundSecret = keepsMark && keepsContent, foundSecret || f.declaresSecret() || f.copiesSecret(c)
 		if err = f.change(ctx, c, stage, &effect); err == nil && stage.RemembersState {
 			effect.Traces = append(effect.Traces, f.proveDownload(c)...)
 		}
@@ -36,10 +37,11 @@ func (f *file) Run(ctx context.Context, stage model.Stage) (model.Effect, error)
 	})
 	if err == nil && stage.RemembersState {
 		effect.LastState = f.lastStateText(ctx)
-		if hasSecret && effect.LastState == "" { // the path's sum lets MoveSecretMarks find the mark
-			effect.LastState = f.markSecret(model.Ask{})
-		} else if hasSecret {
-			effect.LastState += secretMark
+		if keepsMark || foundSecret {
+			effect.LastState = f.markSecret(model.Ask{LastState: effect.LastState})
+		}
+		if keepsMark && !foundSecret && strings.HasSuffix(stage.LastState, inheritedMark) {
+			effect.LastState = strings.TrimSuffix(effect.LastState, secretMark) + inheritedMark
 		}
 	}
 	return effect, err
