@@ -11,7 +11,6 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/report/escape"
 	"github.com/settle-cm/settle/cmd/internal/report/terminal"
-	"github.com/settle-cm/settle/model/shelltext"
 )
 
 // AlterationReporter reports each change that settle makes to a task's standard output, if that is a file or a pipe of its
@@ -41,6 +40,7 @@ type comparison struct {
 	isBinary           bool
 	isEscaped          bool
 	hasPrefix          bool
+	followsOutput      bool // an earlier attempt has written to standard output too
 }
 
 type checksum struct {
@@ -67,6 +67,11 @@ func (c *comparison) addOriginal(chunk []byte) {
 	c.original.add(chunk)
 }
 
+// follow records what the previous attempt of the same command has written.
+func (c *comparison) follow(previous *comparison) {
+	c.followsOutput, c.isBinary = previous.followsOutput || previous.original.size > 0, previous.isBinary
+}
+
 // alteration is one kind of change to an output, in the words of the note and of the error.
 type alteration struct{ purpose, cause string }
 
@@ -87,11 +92,11 @@ func (r *AlterationReporter) listAlterations(c *comparison) (all []alteration) {
 
 // advise returns how to get the output of command id unaltered. It names --force, because the command may be up to date now.
 func (r *AlterationReporter) advise(id string, c *comparison) string {
-	call := "settle task --raw --force " + escape.Text(shelltext.Quote(strings.TrimPrefix(id, "exec#")))
-	advice := "for the exact bytes, secrets included, use " + call
+	advice := "for the exact bytes, secrets included, "
 	if r.MayBeLog {
-		advice = "for the exact bytes, secrets included, redirect the output to a file and use " + call
+		advice += "redirect the output to a file, and "
 	}
+	advice += "repeat the call for only " + escape.Text(strings.TrimPrefix(id, "exec#")) + ", with --raw --force"
 	if c.isEscaped && r.MayTurnOffCI {
 		advice += "; to allow the runner's commands, use --ci none"
 	}
@@ -118,17 +123,17 @@ func (r *AlterationReporter) check(id string, c *comparison) {
 	r.report(id, message+"; "+r.advise(id, c), c)
 }
 
-// checkRetry is check for a command that starts again. previous is its attempt before, whose output cannot be taken back. The
-// job log of a test that is tried again gets no note. r may be nil.
-func (r *AlterationReporter) checkRetry(id string, previous *comparison) {
-	if r == nil || r.MayBeLog || previous.original.size == 0 {
+// checkRetry reports that a failed attempt has written to standard output before the finished attempt c, unless that stream
+// may be a CI log. r may be nil.
+func (r *AlterationReporter) checkRetry(id string, c *comparison) {
+	if r == nil || r.MayBeLog || !c.followsOutput {
 		return
 	}
 	message := "its standard output also has what a failed attempt wrote"
-	if previous.isBinary {
+	if c.isBinary {
 		message = "its binary output is corrupt, because it also has what a failed attempt wrote"
 	}
-	r.report(id, message+"; with tries, let the command write a file", previous)
+	r.report(id, message+"; a command with tries should write to a file itself", c)
 }
 
 // report records an error for binary output, and otherwise prints the first note about a command.

@@ -101,7 +101,7 @@ func (p *Passthrough) register(a *shownAttempt) {
 	for id, other := range p.running {
 		if id == a.id {
 			a.number = other.number + 1
-			p.Alterations.checkRetry(id, &other.comparison)
+			a.comparison.follow(&other.comparison)
 			continue
 		}
 		a.console.share(&other.console)

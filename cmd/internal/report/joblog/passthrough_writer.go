@@ -68,16 +68,24 @@ func (w *writer) write(text []byte, end bool) {
 // newStdoutStream returns the receiver for the standard output of a named command. mustFinish is as in Start.
 func (p *Passthrough) newStdoutStream(a *shownAttempt, mustFinish bool) model.StdoutStream {
 	wantsMore := func() bool { return mustFinish || p.hasStdoutReader() }
-	if p.IsRaw {
-		return model.StdoutStream{Write: func([]byte, bool) bool { return wantsMore() }, Original: func(chunk []byte) {
-			if len(chunk) > 0 {
-				a.comparison.addOriginal(chunk)
-				a.hasPrinted.Store(true)
-				p.writeRaw(chunk)
-			}
-		}}
-	}
 	c := &a.comparison
+	if p.IsRaw {
+		return model.StdoutStream{
+			Write: func(_ []byte, end bool) bool {
+				if end {
+					p.Alterations.checkRetry(a.id, c)
+				}
+				return wantsMore()
+			},
+			Original: func(chunk []byte) {
+				if len(chunk) > 0 {
+					c.addOriginal(chunk)
+					a.hasPrinted.Store(true)
+					p.writeRaw(chunk)
+				}
+			},
+		}
+	}
 	stream := model.StdoutStream{HasStderr: p.IsOneFile}
 	w := p.newStdoutWriter(a, c)
 	if p.Alterations != nil {
@@ -87,6 +95,7 @@ func (p *Passthrough) newStdoutStream(a *shownAttempt, mustFinish bool) model.St
 		w.write(chunk, end)
 		if end {
 			p.Alterations.check(a.id, c)
+			p.Alterations.checkRetry(a.id, c)
 		}
 		return wantsMore()
 	}
