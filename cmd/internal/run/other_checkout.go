@@ -1,6 +1,7 @@
 package run
 
 import (
+	"errors"
 	"slices"
 
 	"github.com/settle-cm/settle/model"
@@ -18,6 +19,19 @@ func (r *run) findConflict() (id string, hasConflict bool) {
 		}
 	}
 	return "", r.state.recovery != nil || r.hasUnfinishedUndo() // the run would first do that work in this checkout
+}
+
+// admitTurn repeats findConflict before a turn, because a pattern may have added commands to the selection. On a conflict it
+// fails the call, and reports false.
+func (r *run) admitTurn() bool {
+	if !r.leavesState {
+		return true
+	}
+	id, _ := r.findConflict()
+	if id != "" {
+		r.turns.FailName(errors.New(id + " could disturb the work that another checkout has left; finish that work first"))
+	}
+	return id == ""
 }
 
 // mayDisturb reports whether a selected resource could end the work that another checkout has left in memory, or leave work

@@ -49,7 +49,8 @@ func refuseRefs(flag string, ambiguous, unknown []string, manifests []*model.Man
 		return exit.Refuse(exit.Usage, "%s: several resources have this name: %s: name one with its type", flag, strings.Join(ambiguous, ", "))
 	case len(unknown) > 0:
 		for _, m := range manifests {
-			if id := declaredfacts.FindUnnamed(m, "exec#"+strings.TrimPrefix(unknown[0], "exec#")); id != "" {
+			name := strings.TrimPrefix(unknown[0], "exec#")
+			if id := declaredfacts.FindUnnamed(m, "exec#"+name); id != "" && !strings.Contains(name, "#") {
 				return exit.Refuse(exit.Usage, "%s: no resource %s in %s: a value in the name of %s is missing", flag, unknown[0], m.Path, id)
 			}
 		}

@@ -31,7 +31,7 @@ func (r *run) takeTurns(ctx context.Context) {
 	r.turns = task.NewTurns(r.Task, r.scope, r.show.Explain)
 	for {
 		var hasStarted bool
-		if r.done, hasStarted = r.turns.Next(ctx); !hasStarted || !r.takeTurn(ctx) || !r.turns.HasNext() {
+		if r.done, hasStarted = r.turns.Next(ctx); !hasStarted || !r.admitTurn() || !r.takeTurn(ctx) || !r.turns.HasNext() {
 			break
 		}
 		if r.state.locked != nil {

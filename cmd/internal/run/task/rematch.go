@@ -98,8 +98,8 @@ func (s *Turns) selectAlso(ids []string) {
 	p.Manifest = p.Facts.Reselect(p.Whole, p.Manifest, p.Whole, s.run.Selection, nil)
 }
 
-// failName reports err as the failure of the name on the command line that the current turn belongs to.
-func (s *Turns) failName(err error) {
+// FailName reports err as the failure of the name on the command line that the current turn belongs to.
+func (s *Turns) FailName(err error) {
 	id := s.call.turns[s.index].items[0].IDs[0]
 	s.selectAlso([]string{id})
 	s.results[id] = model.Result{ID: id, Status: model.Failed, Reason: err.Error()}
@@ -115,7 +115,7 @@ func (s *Turns) explainEmpty(t turn) {
 	s.explain(line)
 }
 
-// rememberTyped adds the names on the command line to s.mustReport, so that failName has a row even if a later load lacks them.
+// rememberTyped adds the names on the command line to s.mustReport, so that FailName has a row even if a later load lacks them.
 func (s *Turns) rememberTyped() {
 	for _, id := range s.call.typed {
 		if r := find(s.run.Project.Whole, id); r != nil {

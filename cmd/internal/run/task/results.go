@@ -52,6 +52,9 @@ func (s *Turns) ExplainIdle(results []model.Result) string {
 		}
 		mayForce = mayForce || !s.call.Force && isForceable(command, o)
 	}
+	if len(s.Manifest.Resources) == 0 {
+		return strings.TrimPrefix(s.names[0], "exec#") + " did not run: an earlier name has removed it from the manifest"
+	}
 	if named == nil { // a fact has replaced it by several commands
 		return ""
 	}

@@ -55,7 +55,7 @@ func (s *Turns) Next(ctx context.Context) (done map[string]model.Result, hasStar
 			s.rememberTyped()
 		} else if needsReload(s.run.Project) {
 			if err := s.expandAgain(ctx); err != nil {
-				s.failName(err)
+				s.FailName(err)
 				return nil, false
 			}
 		}
