@@ -189,7 +189,7 @@ func addSecretMark(state, pathSum string) string {
 	return strings.TrimSuffix(state, secretMark) + secretMark
 }
 
-// markSecret returns the last state for a path that holds a secret and needs no change.
+// markSecret returns ask.LastState with secretMark.
 func (f *file) markSecret(ask model.Ask) string {
 	key := f.w.Key(!ask.Preview)
 	if key == nil {

@@ -40,7 +40,7 @@ func (f *file) Run(ctx context.Context, stage model.Stage) (model.Effect, error)
 		if keepsMark || foundSecret {
 			effect.LastState = f.markSecret(model.Ask{LastState: effect.LastState})
 		}
-		if keepsMark && !foundSecret && strings.HasSuffix(stage.LastState, inheritedMark) {
+		if keepsMark && !foundSecret && strings.HasSuffix(stage.LastState, inheritedMark) { // so that it still allows a backup
 			effect.LastState = strings.TrimSuffix(effect.LastState, secretMark) + inheritedMark
 		}
 	}

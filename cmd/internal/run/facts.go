@@ -84,7 +84,7 @@ func (r *run) readFacts(ctx context.Context, ready []string) {
 	} else if err := r.scope.LoadAgain(ctx); err != nil {
 		l.Facts.FailUnread(l.Whole, err)
 	}
-	if r.leavesState { // a command that is missing here may exist in the other checkout, and is not renamed
+	if r.leavesState { // a command that is missing here may exist in the other checkout, so it must not count as renamed
 		return
 	}
 	unfollowed := r.state.Append(r.state.updateForNames(l, true), false)

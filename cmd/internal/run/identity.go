@@ -40,7 +40,7 @@ func (r *run) admitIdentity(ctx context.Context) *exit.Refusal {
 	r.visit, r.isSameProject, r.otherName = admission.Visit, admission.IsSameProject, admission.OtherName
 	r.jobs = prune.Jobs{Dir: described.Job.Dir, Checkouts: admission.Pipeline.Checkouts, Origins: admission.Pipeline.Origins}
 	if r.leavesState = admission.LeavesState; r.leavesState {
-		r.state.nameRecords = nil // a command that is missing here may exist in the other checkout, and is not renamed
+		r.state.nameRecords = nil // a command that is missing here may exist in the other checkout, so it must not count as renamed
 		return nil
 	}
 	if err := r.saveVisit(); err != nil {

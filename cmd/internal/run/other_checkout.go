@@ -27,9 +27,10 @@ func (r *run) admitTurn() bool {
 	if !r.leavesState {
 		return true
 	}
-	id, _ := r.findConflict()
+	id, _ := r.findConflict() // a conflict without an id concerns the whole run, which was admitted
 	if id != "" {
-		r.turns.FailName(errors.New(id + " could disturb the work that another checkout has left; finish that work first"))
+		r.turns.FailName(errors.New(id + " could disturb the work that another checkout has left; " +
+			"finish that work in its own directory first"))
 	}
 	return id == ""
 }

@@ -50,7 +50,7 @@ func refuseRefs(flag string, ambiguous, unknown []string, manifests []*model.Man
 	case len(unknown) > 0:
 		for _, m := range manifests {
 			name := strings.TrimPrefix(unknown[0], "exec#")
-			if id := declaredfacts.FindUnnamed(m, "exec#"+name); id != "" && !strings.Contains(name, "#") {
+			if id := declaredfacts.FindUnnamed(m, "exec#"+name); id != "" && !strings.Contains(name, "#") { // # marks another type
 				return exit.Refuse(exit.Usage, "%s: no resource %s in %s: a value in the name of %s is missing", flag, unknown[0], m.Path, id)
 			}
 		}

@@ -26,9 +26,15 @@ type AlterationReporter struct {
 	MayTurnOffCI bool
 
 	mu              sync.Mutex
-	reportedIDs     []string // ids of the commands that have a note or an error
-	hasNotedCommand bool     // see HasNotedCommand
-	err             error    // about the first command whose binary output was altered
+	reported        []topic // those that have a note or an error
+	hasNotedCommand bool    // see HasNotedCommand
+	err             error   // about the first command whose binary output was altered
+}
+
+// topic is what a note is about: settle's changes to the output of a command, or the output of its failed attempts.
+type topic struct {
+	id      string
+	isRetry bool
 }
 
 // sniffBytes is how much of the start of an output is searched for a NUL, which marks it as binary.
@@ -67,7 +73,7 @@ func (c *comparison) addOriginal(chunk []byte) {
 	c.original.add(chunk)
 }
 
-// follow records what the previous attempt of the same command has written.
+// follow records whether an earlier attempt of the command has written to standard output, and inherits its isBinary.
 func (c *comparison) follow(previous *comparison) {
 	c.followsOutput, c.isBinary = previous.followsOutput || previous.original.size > 0, previous.isBinary
 }
@@ -120,7 +126,7 @@ func (r *AlterationReporter) check(id string, c *comparison) {
 	if c.isBinary {
 		message = "its binary output is corrupt, because settle " + strings.Join(causes, " and ")
 	}
-	r.report(id, message+"; "+r.advise(id, c), c)
+	r.report(topic{id: id}, message+"; "+r.advise(id, c), c)
 }
 
 // checkRetry reports that a failed attempt has written to standard output before the finished attempt c, unless that stream
@@ -133,20 +139,20 @@ func (r *AlterationReporter) checkRetry(id string, c *comparison) {
 	if c.isBinary {
 		message = "its binary output is corrupt, because it also has what a failed attempt wrote"
 	}
-	r.report(id, message+"; a command with tries should write to a file itself", c)
+	r.report(topic{id: id, isRetry: true}, message+"; a command with tries should write to a file itself", c)
 }
 
-// report records an error for binary output, and otherwise prints the first note about a command.
-func (r *AlterationReporter) report(id, message string, c *comparison) {
+// report records an error for binary output, and otherwise prints the first note about a topic.
+func (r *AlterationReporter) report(t topic, message string, c *comparison) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	isFirst := !slices.Contains(r.reportedIDs, id)
-	r.reportedIDs = append(r.reportedIDs, id)
+	isFirst := !slices.Contains(r.reported, t)
+	r.reported = append(r.reported, t)
 	switch {
 	case c.isBinary && !r.MayBeLog:
-		r.err = cmp.Or(r.err, fmt.Errorf("%s: %s", id, message))
+		r.err = cmp.Or(r.err, fmt.Errorf("%s: %s", t.id, message))
 	case isFirst:
-		r.Console.PrintText("note: " + escape.Text(id) + ": " + message)
+		r.Console.PrintText("note: " + escape.Text(t.id) + ": " + message)
 		r.hasNotedCommand = r.hasNotedCommand || c.isEscaped
 	}
 }

@@ -33,7 +33,7 @@ func (c *Call) MayNeedLockLater(whole *model.Manifest) bool {
 	}
 	later := model.Selection{Only: listNames(c.turns[1:])}.Select(whole)
 	return slices.ContainsFunc(later.Resources, func(r model.Resource) bool {
-		// A group with `steps` stands for a pattern without matches, which may later match any command.
+		// Here, a group with `steps` stands for a pattern without matches, which may later match any command.
 		return (!r.Footprint.IsGroup || hasSteps(&r)) && !r.Footprint.IsConcurrent && r.Off == ""
 	})
 }

@@ -28,7 +28,7 @@ func (s *Turns) expandAgain(ctx context.Context) error {
 	}
 	s.forgetFacts(ctx, items)
 	fresh, err := s.expandWithFacts(ctx, items)
-	// An exact name can use the last valid load, as in `clean build` if clean deletes a directory that the manifest lists.
+	// An item without * can use the last valid load, as in `clean build` if clean deletes a directory that the manifest lists.
 	if err != nil && slices.ContainsFunc(turns[s.index].items, isPattern) {
 		return err
 	}
@@ -115,11 +115,11 @@ func (s *Turns) explainEmpty(t turn) {
 	s.explain(line)
 }
 
-// rememberTyped adds the names on the command line to s.mustReport, so that FailName has a row even if a later load lacks them.
+// rememberTyped adds the names on the command line to s.reportable, so that FailName has a row even if a later load lacks them.
 func (s *Turns) rememberTyped() {
 	for _, id := range s.call.typed {
 		if r := find(s.run.Project.Whole, id); r != nil {
-			s.mustReport = append(s.mustReport, *r)
+			s.reportable = append(s.reportable, *r)
 		}
 	}
 }
@@ -129,7 +129,7 @@ func (s *Turns) keepRemovedForReport() {
 	m := *s.run.Project.Manifest
 	ids := m.ListIDs()
 	m.Resources, m.Order = slices.Clip(m.Resources), slices.Clip(m.Order)
-	for _, r := range s.mustReport {
+	for _, r := range s.reportable {
 		if o := s.results[r.ID()]; !ids[r.ID()] && (o.Acted || o.Blocks() && o.Status != model.NotReached) {
 			r.Upstream, r.Subscribers, r.Pair, ids[r.ID()] = nil, nil, nil, true
 			m.Resources, m.Order = append(m.Resources, r), append(m.Order, len(m.Resources))

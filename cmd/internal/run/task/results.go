@@ -53,7 +53,7 @@ func (s *Turns) ExplainIdle(results []model.Result) string {
 		mayForce = mayForce || !s.call.Force && isForceable(command, o)
 	}
 	if len(s.Manifest.Resources) == 0 {
-		return strings.TrimPrefix(s.names[0], "exec#") + " did not run: an earlier name has removed it from the manifest"
+		return strings.TrimPrefix(s.names[0], "exec#") + " did not run: it no longer exists after an earlier command"
 	}
 	if named == nil { // a fact has replaced it by several commands
 		return ""

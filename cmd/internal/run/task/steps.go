@@ -76,7 +76,7 @@ func expand(m *model.Manifest, items []*item) (turns []turn) {
 func hasSteps(r *model.Resource) bool { return r.Footprint.Steps != nil }
 
 // listAwaitedFacts returns the unread facts on which a group with `steps` depends, or the name of r or of one of its items.
-// The result is nil only if all of these are known.
+// The result is nil if nothing waits, and may be empty if something waits for a value that is no fact.
 func listAwaitedFacts(m *model.Manifest, r *model.Resource) (facts []string) {
 	if w, waits := r.Spec.(*model.Waiting); waits && (hasSteps(r) || hasUnresolvedName(r.ID())) {
 		facts = append([]string{}, w.Facts...)

@@ -22,7 +22,7 @@ type Turns struct {
 
 	latest     []model.Result          // of the turn that has ended last
 	isComplete bool                    // the last turn has succeeded
-	mustReport []model.Resource        // the names on the command line, and the resources that have acted
+	reportable []model.Resource        // the names on the command line, and the resources that have acted
 	pending    string                  // in a plan: the id of the last resource that an earlier turn would change
 	tail       sync.Map                // the ids of the commands that start after the lock; see lock.go
 	beforeTail map[string]model.Result // nil until the tail starts; then the results of the rest of its turn
@@ -124,7 +124,7 @@ func (s *Turns) End(results []model.Result) bool {
 			continue
 		}
 		if hasRun(&o) {
-			s.ranWith[o.ID], s.mustReport = readings, append(s.mustReport, s.Manifest.Resources[n])
+			s.ranWith[o.ID], s.reportable = readings, append(s.reportable, s.Manifest.Resources[n])
 		}
 		s.results[o.ID] = mergeTurns(s.results[o.ID], o)
 	}
