@@ -44,7 +44,7 @@ func TestBackgroundChildIsLeftRunning(t *testing.T) {
 		 while ! test -e settle-is-gone; do sleep 0.05; done
 		 trap 'echo died >fate' PIPE
 		 echo late; seq 1 100000; echo lived >fate
-		 sleep 60) & echo up`)
+		 exec sleep 60) & echo up`)
 	began := time.Now()
 	out, err := cmd.CombinedOutput()
 	quick(t, began, 2*time.Second)
@@ -60,9 +60,8 @@ func TestBackgroundChildIsLeftRunning(t *testing.T) {
 	if env, err := os.ReadFile(fmt.Sprintf("/proc/%d/environ", reader)); err != nil || len(env) != 0 {
 		t.Errorf("the reader has an environment: %q, %v", env, err)
 	}
-	if open := descriptorsOf(t, reader); len(open) != 3 {
-		t.Errorf("the reader has %q", open)
-	}
+	// The Go runtime briefly opens files under /proc while the reader starts.
+	until(t, "the reader has only its three streams", func() bool { return len(descriptorsOf(t, reader)) == 3 })
 	if sid, err := unix.Getsid(reader); err != nil || sid != reader {
 		t.Errorf("the reader is in session %d (%v)", sid, err)
 	}
