@@ -24,6 +24,8 @@ type Footprint struct {
 
 	Generates *fileset.Set // nil unless the resource is a command with `generates`
 
+	SelfDirs SelfDirs // nil unless a property may contain ${self.dir}; the loader sets it before Type.Decode
+
 	IsGroup   bool // the resource is an exec with `command: []` or `steps`, which only names other resources
 	SkipsUndo bool // the resource is a command with `undo: skip`
 

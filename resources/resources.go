@@ -188,14 +188,14 @@ func NewTable(w World) Table {
 	daemons := services(w.Run, env.System)
 	types := []model.Type{
 		exec.Type(commands),
-		file.Type(file.Options{
+		withSettledDirs(file.Type(file.Options{
 			Disk: env.Disk, Download: env.Download, Run: env.Run, LookPath: env.LookPath, Argv: env.Argv, Join: env.Join,
 			Command: env.Command, SearchPath: env.SearchPath,
 			Key: env.Key, BackupDir: env.BackupDir, StateDir: w.StateDir, Redact: w.Redact, Purged: purged, EditedBy: editor.EditedBy,
 			Declares: accounts.DeclareDirectory, DeclaresChange: accounts.DeclareChange, TreeOwners: treeOwners, Setypes: env.Setypes, Copies: copies,
 			EndsLogins: user.JudgeEntry(env, accounts), KeyFiles: user.ListKeyFiles(accounts), ForbidsCopies: w.ForbidsCopies,
 			HasSecrets: func() bool { return w.Inputs == nil || w.Inputs.Secrets == nil || len(w.Inputs.Secrets()) > 0 },
-		}),
+		}), w.Site),
 		pkg.Type(managers),
 		repositories(env),
 		service.Type(daemons),
@@ -203,8 +203,8 @@ func NewTable(w World) Table {
 		provision.Type(provisions(w, commands)),
 		user.Type(env, accounts),
 		group.Type(accounts),
-		editor.LineType(),
-		editor.BlockType(),
+		withSettledDirs(editor.LineType(), w.Site),
+		withSettledDirs(editor.BlockType(), w.Site),
 	}
 	for i := range types {
 		types[i] = sources.watch(exec.WithGuards(watchSSHD(survey.NoteRewritten(withTraits(types[i])), daemons.SSHD, sshdAdviser{env, accounts}), commands))

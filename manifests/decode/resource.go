@@ -137,6 +137,7 @@ func (d *decoder) runType(frame eval.Frame, v *schema.Vocabulary, body *model.Bo
 		excuseUnknown(v, body, r)
 	}
 	body.UsesFacts = d.env.MayUseFacts(frame.Scope, r.found.Uses, body.Has("jinja"))
+	body.Footprint.SelfDirs = d.env.ListSelfDirs(frame.Scope, r.found)
 	d.decryptSource(frame, v, body, r)
 	body.Unknown, body.NeedFacts = d.listUnknown(r), r.needFacts
 	spec = v.Decode(body)

@@ -19,7 +19,7 @@ import (
 // on input values go to found.Missing, because a disabled resource may use values that exist only on other hosts.
 func (e *Env) compute(f Frame, n *yaml.Node, x *value.Expr, found *Found) (any, bool) {
 	f.isCode = true
-	self, ok := e.selfNames(f, n, x)
+	self, ok := e.selfNames(f, n, x, found)
 	if !ok || e.partial || f.Item != nil && f.Item.Unknown && usesRoot(x, "each") {
 		return nil, false
 	}
@@ -76,12 +76,12 @@ func usesRoot(x *value.Expr, root string) bool {
 }
 
 // selfNames returns the self.* values that an expression uses. It reports an invalid name and returns false.
-func (e *Env) selfNames(f Frame, n *yaml.Node, x *value.Expr) (self map[string]any, ok bool) {
+func (e *Env) selfNames(f Frame, n *yaml.Node, x *value.Expr, found *Found) (self map[string]any, ok bool) {
 	for _, p := range x.Paths {
 		if p.Root != "self" {
 			continue
 		}
-		v, ok := e.lookupSelf(f, n, p)
+		v, ok := e.lookupSelf(f, n, p, found)
 		if !ok {
 			return nil, false
 		}

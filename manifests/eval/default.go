@@ -96,7 +96,7 @@ func (e *Env) followExpression(f Frame, n *yaml.Node, x *value.Expr, chain []*va
 	case "host":
 		e.checkFactName(f, n, x)
 	case "self":
-		_, _ = e.lookupSelf(f, n, x)
+		_, _ = e.lookupSelf(f, n, x, &Found{})
 	case "each":
 		_, _ = e.lookupItem(f, n, x)
 	}

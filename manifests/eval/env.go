@@ -178,6 +178,8 @@ type Found struct {
 	// in a resource that turns out to be off: its values may exist elsewhere only.
 	Missing model.Problems
 	After   []model.Value // references to the resources that the outputs among the values require
+
+	usesSelfDir bool
 }
 
 // Add appends the values of another evaluation.
@@ -185,6 +187,7 @@ func (f *Found) Add(other Found) {
 	f.Uses = join(f.Uses, other.Uses)
 	f.Missing = join(f.Missing, other.Missing)
 	f.addAfter(other.After)
+	f.usesSelfDir = f.usesSelfDir || other.usesSelfDir
 }
 
 // join appends a list to another one. It copies nothing to an empty list: a chain of

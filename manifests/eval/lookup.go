@@ -125,7 +125,7 @@ func (e *Env) follow(f Frame, n *yaml.Node, x *value.Expr, found *Found) (any, b
 	case value.OutputRoot:
 		return e.followOutput(f, n, x, found)
 	case "self":
-		return e.lookupSelf(f, n, x)
+		return e.lookupSelf(f, n, x, found)
 	}
 	return e.lookupItem(f, n, x)
 }
@@ -172,10 +172,18 @@ func (e *Env) checkFactName(f Frame, n *yaml.Node, x *value.Expr) bool {
 	return false
 }
 
-// lookupSelf returns the name or the type of the resource that a value belongs to.
-func (e *Env) lookupSelf(f Frame, n *yaml.Node, x *value.Expr) (any, bool) {
+// lookupSelf returns the name, the type or the directory of the resource that a value belongs to.
+func (e *Env) lookupSelf(f Frame, n *yaml.Node, x *value.Expr, found *Found) (any, bool) {
 	field := strings.Join(x.Path, ".")
 	switch {
+	case f.Ref == nil && field == "dir" && f.Property == "name":
+		e.refuse(f, n, x.Text+" would give the resource another name in each checkout", "write a fixed name, and put the directory into path or command")
+	case f.Ref == nil && field == "dir" && f.Property == "for_each":
+		e.refuse(f, n, x.Text+" has no value here", "leave it out, because files() starts in that directory, and write ${self.dir}/${each.value} in a property")
+	case f.Ref == nil && field == "dir":
+		e.refuse(f, n, x.Text+" has no value here", "write it in a property of a resource or under defaults")
+	case field == "dir":
+		return e.lookupDir(f, found), true
 	case f.Ref == nil && f.Property == "name":
 		e.refuse(f, n, x.Text+" in the name itself", "write the name")
 	case f.Ref == nil:
@@ -186,7 +194,7 @@ func (e *Env) lookupSelf(f Frame, n *yaml.Node, x *value.Expr) (any, bool) {
 	case field == "type":
 		return f.Ref.Type, true
 	default:
-		e.refuse(f, n, x.Text+": of itself a resource knows name and type", "write ${self.name} or ${self.type}")
+		e.refuse(f, n, x.Text+": of itself a resource knows name, type and dir", "write ${self.name}, ${self.type} or ${self.dir}")
 	}
 	return nil, false
 }

@@ -89,10 +89,10 @@ func check(ctx context.Context, t *Task) (model.Result, model.Decision, error) {
 	o.Reentries = d.Reentries
 	o.Change = model.Change{InputSum: d.InputSum, Shared: d.Shared, Optional: d.Optional && t.Stray == nil}
 	if d.Diff != "" || d.Binds != "" {
-		o.Change.DiffSum = fmt.Sprintf("%x", sha256.Sum256([]byte(d.Diff+d.Binds)))
+		o.Change.DiffSum = fmt.Sprintf("%x", sha256.Sum256([]byte(t.Resource.Footprint.SelfDirs.MakeRelative(d.Diff+d.Binds))))
 	}
 	if d.FormerDiff != "" {
-		o.Change.FormerSum = fmt.Sprintf("%x", sha256.Sum256([]byte(d.FormerDiff+d.Binds)))
+		o.Change.FormerSum = fmt.Sprintf("%x", sha256.Sum256([]byte(t.Resource.Footprint.SelfDirs.MakeRelative(d.FormerDiff+d.Binds))))
 	}
 	if d.ShownDiff != "" {
 		o.Diff = d.ShownDiff

@@ -88,6 +88,7 @@ type inputs struct {
 	resolved      []fileset.Input // for each of patterns; the zero value if it needs an unknown cwd
 	outputs       fileList
 	isRelocatable bool
+	selfDirs      model.SelfDirs
 }
 
 // decode reads the property inputs, and makes the command wait for the resources that

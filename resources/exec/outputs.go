@@ -31,7 +31,7 @@ var relocatableProperty = model.Property{
 	Meaning: "a command with inputs does not run again merely because the project is in another directory",
 	More: `Set it on a single command that leaves nothing in the checkout, such as a linter or an upload. Do not set it under defaults: a step that installs into the checkout has to run again in a new one.
 
-The manifest needs a name, so that both directories have the same state. An absolute path in cwd, inputs or the command still counts. Changing this property runs the command once more.`,
+The manifest needs a name, so that both directories have the same state. An absolute path in cwd, inputs or the command still counts, unless it comes from ${self.dir}. Changing this property runs the command once more.`,
 	Example: "true",
 }
 
@@ -45,7 +45,7 @@ func (i *inputs) decodeOutputs(b *model.Body) {
 			b.Refuse("relocatable", "relocatable needs inputs", "add inputs, or leave relocatable out")
 		}
 	}
-	i.isRelocatable = isRelocatable(b)
+	i.isRelocatable, i.selfDirs = isRelocatable(b), b.Footprint.SelfDirs
 	i.outputs = i.decodeList(b, "generates")
 	if !i.hasOutputs() {
 		return
@@ -87,7 +87,7 @@ func (i *inputs) listOutputTexts() []string {
 func isRelocatable(b *model.Body) bool {
 	followsManifest := !b.CCM && b.Text("user") == ""
 	if b.Has("cwd") {
-		followsManifest = !filepath.IsAbs(b.Text("cwd"))
+		followsManifest = !filepath.IsAbs(b.Text("cwd")) || b.Footprint.SelfDirs.Contains(b.Text("cwd"))
 	}
 	if b.Has("relocatable") {
 		return followsManifest && b.Bool("relocatable")

@@ -28,6 +28,7 @@ func (w *world) decode(b *model.Body) model.Spec {
 		onlyCreate: b.Has("replace") && !b.Bool("replace"), inPlace: b.Text("write") == "in_place", backup: b.Bool("backup"), force: b.Bool("force"),
 		timeout: b.Duration("timeout"), sensitive: b.Bool("sensitive"), own: b.Bool("own"), declaresBackup: b.Has("backup"),
 	}
+	f.selfDirs = b.Footprint.SelfDirs
 	f.mode, f.symbolic = decodeAnyMode(b)
 	f.decodeParents(b)
 	if b.Has("content") {

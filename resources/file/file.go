@@ -114,6 +114,7 @@ type file struct {
 	ref         model.Ref
 	pos         model.Pos
 	base        model.Base
+	selfDirs    model.SelfDirs
 	path        string // absolute
 	pathText    string // path as the manifest writes it
 	kind        disk.Kind

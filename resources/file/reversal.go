@@ -58,7 +58,8 @@ func (f *file) sumGoal(goal string, c *comparison) string {
 	} else if f.mode != nil {
 		mode = fmt.Sprint(*f.mode)
 	}
-	_, _ = fmt.Fprintf(h, "%q", []string{goal, c.path, c.kind.Noun(), c.target, f.owner, f.group, mode})
+	relative := f.selfDirs.MakeRelative
+	_, _ = fmt.Fprintf(h, "%q", []string{goal, relative(c.path), c.kind.Noun(), relative(c.target), f.owner, f.group, mode})
 	if f.setype != "" {
 		_, _ = io.WriteString(h, f.setype)
 	}
@@ -68,7 +69,9 @@ func (f *file) sumGoal(goal string, c *comparison) string {
 	if c.download != nil {
 		_, _ = fmt.Fprintf(h, "%q", []string{c.download.URL, c.download.Checksum.Hex})
 	}
-	if c.showsContent && (c.content != nil || c.source != "") {
+	if c.showsContent && c.source == "" && c.content != nil {
+		_, _ = io.WriteString(h, relative(*c.content))
+	} else if c.showsContent && c.source != "" {
 		if r, _, err := c.open(&f.w.Disk); err == nil { // Run reports the error
 			defer r.Close()
 			_, _ = io.Copy(h, r)

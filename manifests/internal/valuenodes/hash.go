@@ -7,10 +7,14 @@ import (
 	"hash"
 	"slices"
 	"strings"
+
+	"github.com/settle-cm/settle/model"
 )
 
 // Hash hashes the values that expressions insert into a manifest.
 type Hash struct {
+	SelfDirs model.SelfDirs // the directories that ${self.dir} has returned so far
+
 	sum    hash.Hash // nil before the first value
 	buffer []byte    // reused by Add
 	dirs   []namedDir
@@ -25,8 +29,9 @@ func (t *Hash) NameDir(path, name string) {
 	}
 }
 
-// ReplaceDirs replaces the paths registered with NameDir by their names.
+// ReplaceDirs replaces the paths registered with NameDir by their names, and SelfDirs by their relative paths.
 func (t *Hash) ReplaceDirs(text string) string {
+	text = t.SelfDirs.MakeRelative(text)
 	for _, dir := range t.dirs {
 		text = strings.ReplaceAll(text, dir.path, dir.name)
 	}

@@ -59,6 +59,7 @@ type piece struct {
 	header    header
 	text      string // the declared line, block or replacement
 	declared  string // the properties as written, for Reversal.Goal
+	selfDirs  model.SelfDirs
 	writer    kit.Writer
 	create    bool
 	sensitive bool
@@ -99,6 +100,7 @@ var pathProperty = model.Property{
 // decode decodes the properties common to line and block.
 func (e *Editor) decode(b *model.Body) (*piece, textedit.Place) {
 	p := &piece{editor: e, ref: b.Ref, pos: b.Pos, dir: b.Dir, writer: e.env.DecodeWriter(b), create: b.Bool("create"), sensitive: b.Bool("sensitive")}
+	p.selfDirs = b.Footprint.SelfDirs
 	switch {
 	case b.Has("path"):
 		p.path, _ = b.ResolvePath("path", b.Values["path"])
@@ -261,7 +263,7 @@ func (p *piece) decideChange(ask model.Ask, f kit.File, r textedit.Result) model
 	d.Diff = p.editor.diff(f, r.Text, hidden, secrecy.hasSecret)
 	d.Obstacles, d.Reversal = p.writer.Obstacles(ask.Ahead, f), p.writer.Reversal(ask, f, hidden || secrecy.hasSecret)
 	if d.Reversal != nil {
-		d.Reversal.Goal = fmt.Sprintf("%x", sha256.Sum256([]byte(p.path+"\x00"+p.text+p.declared)))
+		d.Reversal.Goal = fmt.Sprintf("%x", sha256.Sum256([]byte(p.selfDirs.MakeRelative(p.path+"\x00"+p.text+p.declared))))
 	}
 	if !f.Exists && p.editor.env.LacksDirectory(ask.Ahead, p.path) && !ask.Early && ask.Ahead.Doubt() == "" {
 		d.Obstacles = []error{p.adviseDirectory()}

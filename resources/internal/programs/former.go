@@ -84,7 +84,8 @@ func (r *resource) sumGoal(c *change, have state) string {
 	if len(recalled) == 0 && !isPlainCreation && len(c.chosen) == 0 {
 		return ""
 	}
-	return fmt.Sprintf("%x", sha256.Sum256([]byte(r.ensure()+sortJSON(value.JSON(r.Values))+strings.Join(c.chosen, "\n"))))
+	values := r.selfDirs.MakeRelative(sortJSON(value.JSON(r.Values)))
+	return fmt.Sprintf("%x", sha256.Sum256([]byte(r.ensure()+values+strings.Join(c.chosen, "\n"))))
 }
 
 // replacesSecret reports whether the change overwrites or removes a secret among the previous values.

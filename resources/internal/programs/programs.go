@@ -127,6 +127,7 @@ type resource struct {
 	timeout   time.Duration
 	sensitive bool
 	id        string // "" for an object that is no longer declared
+	selfDirs  model.SelfDirs
 
 	failed     bool     // an attempt in this run started a change and failed
 	wasSet     bool     // `set` or `remove` was called
@@ -144,7 +145,7 @@ type resource struct {
 
 func (k *kind) decode(b *model.Body, in program.Instance) model.Spec {
 	r := &resource{kind: k, Instance: in, id: b.Ref.String(), timeout: b.Duration("timeout"), sensitive: b.Bool("sensitive")}
-	r.Values = slices.Clone(in.Values)
+	r.Values, r.selfDirs = slices.Clone(in.Values), b.Footprint.SelfDirs
 	for i, e := range r.Values {
 		p := findProperty(k.Properties, e.Key)
 		if truth, ok := value.Truth(e.Value); ok && p.Type == value.Bool { // normalize spellings such as yes or True

@@ -1,0 +1,42 @@
+package exec
+
+import (
+	"path/filepath"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// identifySelfDirs returns d with the directories of ${self.dir} as the digest of the command includes them: relative for a
+// relocatable command, and otherwise as the state stores them.
+func (c *command) identifySelfDirs(d declared) declared {
+	dirs := c.inputs.selfDirs
+	for _, texts := range [][]string{d.command, d.environment} {
+		for n, text := range texts {
+			if c.inputs.isRelocatable {
+				texts[n] = dirs.MakeRelative(text)
+			} else {
+				texts[n] = dirs.Replace(text, c.settled)
+			}
+		}
+	}
+	return d
+}
+
+// relateToCwd rewrites an item of `inputs` or `generates` that begins with ${self.dir} as a relative item, if the command
+// runs in the project. The digests of the files include their names, which must not depend on the checkout.
+func (i *inputs) relateToCwd(b *model.Body, item string) string {
+	dirs := b.Footprint.SelfDirs
+	path, isExcluded := strings.CutPrefix(item, "!")
+	if !dirs.Contains(path) || !dirs.Contains(i.cwd) {
+		return item
+	}
+	relative, _ := filepath.Rel(i.cwd, path) // both are absolute
+	if isExcluded {
+		return "!" + relative
+	}
+	if strings.HasPrefix(relative, "!") {
+		return "./" + relative
+	}
+	return relative
+}
