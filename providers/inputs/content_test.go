@@ -86,3 +86,16 @@ func TestAnEqualQuickSumKeepsTheStoredSum(t *testing.T) {
 		}
 	}
 }
+
+// Each scan has its own hashers, so 300 builds would otherwise allocate 75 MB.
+func TestOnlyALargeFileNeedsALargeBuffer(t *testing.T) {
+	h := newHasher(key)
+	for _, size := range []int{5, maxBuffered} {
+		if err := h.sum(t.Context(), bytes.NewReader(make([]byte, size)), int64(size), &file{}, nil); err != nil {
+			t.Fatal(err)
+		}
+		if isLarge := h.buffer.Cap() >= chunkSize; isLarge != (size == maxBuffered) {
+			t.Errorf("after a file of %d bytes, the buffer has %d", size, h.buffer.Cap())
+		}
+	}
+}
