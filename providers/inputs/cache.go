@@ -41,8 +41,7 @@ type view struct {
 	dirs  map[string][]fs.DirEntry // by absolute path
 	scans map[string]*scan         // by query, without its ID
 
-	unmatched   map[string]map[string]bool // the results of dropUnmatched, by directory and patterns, then by output
-	isDirectory map[string]bool            // the results of mayBeDirectory
+	matchers map[string]*outputMatcher // by Query.Dir and Query.Patterns
 }
 
 // scan is the immutable result of a query.
@@ -89,7 +88,7 @@ func (c *cache) openView() *view {
 	}
 	c.views++
 	v := &view{id: c.views, activity: count, dirs: map[string][]fs.DirEntry{}, scans: map[string]*scan{}}
-	v.unmatched, v.isDirectory = map[string]map[string]bool{}, map[string]bool{}
+	v.matchers = map[string]*outputMatcher{}
 	c.shared = nil
 	if isIdle && c.sharers > 0 {
 		c.shared = v
