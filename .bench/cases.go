@@ -62,6 +62,7 @@ func cases(quick bool) []benchCase {
 	list := []benchCase{
 		{"converged", "commands whose creates is there: nothing to do", []int{100, 1000, 10_000}, converged},
 		{"inputs", "commands whose two inputs are unchanged: nothing to do", []int{100, 1000}, unchangedInputs},
+		{"builds", "builds that read **/*.go and write a directory each: nothing to do", []int{30, size(100, 300)[0]}, buildsWithDirectories},
 		{"sources", "commands with Go's source tree as inputs, untouched: nothing to do", []int{3}, untouchedSources},
 		{"sources-fresh", "commands with Go's source tree as inputs, in a fresh checkout: nothing to do", []int{3}, freshSources},
 		{"files", "files that settle has created: nothing to do", size(1000, 10_000), convergedFiles},
@@ -95,6 +96,7 @@ func cases(quick bool) []benchCase {
 		{"lines-prune", "lines of one file that have left the manifest", []int{size(50, 500)[0], size(100, 5000)[0]}, manyLines("prune")},
 		{"start", "program that says its version", []int{1}, starting},
 		{"task", "commands, of which one is run by its name", []int{100}, oneTask},
+		{"task-later", "earlier calls, and then one of 100 commands is run by its name", size(60, 1000), taskAfterCalls},
 		{"single", "resource, nothing to do", []int{1}, converged},
 	}
 	if !quick {

@@ -48,6 +48,10 @@ var targets = []target{
 	against("sources-fresh", settled, oneCommand, 1.2),
 	against("sources-fresh", settled, turborepo, 0.9),
 	against("task", settled, "go-task", 1),
+	against("task-later", settled, withNewState, 1.15),
+	{name: "builds", what: "300 builds, times 30", limit: 12, value: func(rs results) float64 {
+		return rs.median("builds", 300, settled, wall) / rs.median("builds", 30, settled, wall)
+	}},
 	against("run", settled, inC, 1.3),
 	against("single", settled, "go-task", 1),
 	against("inputs", settled, "go-task", 1),
