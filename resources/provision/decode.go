@@ -129,20 +129,28 @@ func (s *server) decodePaths(b *model.Body) {
 }
 
 // claim claims the files that the server may get. Two resources that write the same
-// file would undo each other's work in every run.
+// file would undo each other's work in every run. It leaves out a path that depends on
+// an unknown property, because decodePaths has put a default in its place.
 func (s *server) claim(b *model.Body) {
-	said := func(property string) string {
-		if b.Has(property) {
-			return property
+	// decidedBy returns the property that a path comes from, and whether its value is known.
+	decidedBy := func(property string) (string, bool) {
+		if !b.Has(property) && !slices.Contains(b.Unknown, property) {
+			property = "directory"
 		}
-		return "directory"
+		return property, !slices.Contains(b.Unknown, property)
 	}
-	b.ClaimContent(said("config_file"), s.config)
-	for _, path := range []string{s.seedFile(), s.tokenFile(), s.actionPolicies(), s.opaPolicies()} {
-		b.ClaimPath("directory", path)
+	if property, isKnown := decidedBy("config_file"); isKnown {
+		b.ClaimContent(property, s.config)
 	}
-	for _, name := range []string{keyFile, requestFile, certificateFile, caFile} {
-		b.ClaimPath(said("ssldir"), s.inSSL(name))
+	if property, isKnown := decidedBy("directory"); isKnown {
+		for _, path := range []string{s.seedFile(), s.tokenFile(), s.actionPolicies(), s.opaPolicies()} {
+			b.ClaimPath(property, path)
+		}
+	}
+	if property, isKnown := decidedBy("ssldir"); isKnown {
+		for _, name := range []string{keyFile, requestFile, certificateFile, caFile} {
+			b.ClaimPath(property, s.inSSL(name))
+		}
 	}
 }
 
