@@ -145,6 +145,7 @@ type Frame struct {
 	Scope *Scope     // where the values given at an include hold; nil for none
 	With  *yaml.Node // the map under with of a resource in a type with Jinja; nil for none
 	entry.Subject
+	kind model.Kind // of the property whose value is being expanded
 
 	MayBeOff   bool // the caller reports missing values, as for a resource
 	listsFiles bool // the code is that of a for_each, and calls files

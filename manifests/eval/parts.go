@@ -172,11 +172,7 @@ func (e *Env) refuseInText(f Frame, n *yaml.Node, x *value.Expr, v any) {
 	}
 	suggestion := "name one value in it"
 	if _, isList := v.([]any); isList {
-		code, _, _ := strings.Cut(strings.TrimSuffix(strings.TrimPrefix(x.Text, "${"), "}"), ":-")
-		suggestion = fmt.Sprintf(`join its items: ${join(%s, " ")}`, strings.TrimPrefix(code, "raw."))
-		if strings.HasPrefix(code, value.JinjaPrefix) {
-			suggestion = fmt.Sprintf(`join its items: ${%s | join(" ")}`, code)
-		}
+		suggestion = adviseOnList(f, n, x)
 	}
 	e.refuse(f, n, fmt.Sprintf("%s is %s, which cannot stand in a text", x.Text, value.Describe(v)), suggestion)
 }

@@ -49,6 +49,7 @@ func (e *Env) Read(f Frame, p *model.Property, key, n *yaml.Node) (model.Value, 
 		return v, Found{}, ok
 	}
 	var g expansion
+	f.kind = p.Kind
 	expanded, valid := e.expand(f, n, p.Kind, &g)
 	found := e.finish(f, g.found)
 	if expanded == nil || !valid && len(expanded.Content) == 0 {

@@ -7,6 +7,7 @@ import (
 	"path"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 )
@@ -73,7 +74,7 @@ type rule struct {
 
 const (
 	asArgument  = `write the text without it and give it as an argument: sh -c 'echo "$1"' sh EXPR`
-	asVariable  = `set environment: {NAME: EXPR} and write "$NAME" in a text in single quotes`
+	asVariable  = `set environment: {NAME: "EXPR"} and write "$NAME" in a text in single quotes`
 	onTheStream = "send it to the other host on standard input, and read it there"
 )
 
@@ -242,8 +243,8 @@ func isUnknownShell(word string) bool {
 // Advise returns the message and the suggestion for a value that stands in a text for
 // the shell of a program, as Reader names it. expr is the expression as written.
 func Advise(program, expr string) (message, suggestion string) {
-	way := rules[program].way
-	return expr + " stands in a text that " + program + " reads as a command: its value cannot be kept as data there", strings.Replace(way, "EXPR", expr, 1)
+	way := strings.NewReplacer(`NAME: "EXPR"`, "NAME: "+strconv.Quote(expr), "EXPR", expr).Replace(rules[program].way)
+	return expr + " stands in a text that " + program + " reads as a command: its value cannot be kept as data there", way
 }
 
 // pattern is model.Pattern, which cannot be used here: model imports this package.

@@ -89,7 +89,7 @@ func TestFillRefuses(t *testing.T) {
 	for _, tt := range []struct{ name, text, where, way string }{
 		{"flags of a compiler in a variable", "$CC -c % a.c", "read as a command again", "write ${raw.var.v0} if the value is several arguments"},
 		{"a comment", "true # %", "in a comment", "take it out"},
-		{"a here-document", "cat <<EOF\n%\nEOF\n", "in a here-document", "set environment: {NAME: ${var.v0}} and write it as \"$NAME\" there"},
+		{"a here-document", "cat <<EOF\n%\nEOF\n", "in a here-document", "set environment: {NAME: \"${var.v0}\"} and write it as \"$NAME\" there"},
 		{"a quoted here-document", "cat <<'EOF'\n%\nEOF\n", "in a here-document", "environment"},
 		{"its delimiter", "cat <<%\nx\nVALUE\n", "in a here-document", "environment"},
 		{"backquotes", "echo `cat %`", "in backquotes", "$(…)"},

@@ -3,6 +3,7 @@ package shell
 import (
 	"cmp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"mvdan.cc/sh/v3/syntax"
@@ -43,14 +44,15 @@ var (
 // newPlaceError returns the error for placeholder n, which cannot be filled.
 func (f *form) newPlaceError(n int, why reason) error {
 	h := f.placeholders[n]
-	way := strings.NewReplacer("EXPR", h.Expr, "RAW", strings.Replace(h.Expr, "${", "${raw.", 1),
+	way := strings.NewReplacer(`NAME: "EXPR"`, "NAME: "+strconv.Quote(h.Expr), "EXPR", h.Expr,
+		"RAW", strings.Replace(h.Expr, "${", "${raw.", 1),
 		useEnvironment, environment(h, `as "$NAME" there`)).Replace(why.way)
 	return model.NewAdvice(h.Expr+" stands "+why.where+": its value cannot be kept as data there", way)
 }
 
-// environment returns the advice that fits most places.
+// environment returns the advice that fits most places. It quotes the expression, because YAML allows no bare brace inside {}.
 func environment(h model.Placeholder, how string) string {
-	return "set environment: {NAME: " + h.Expr + "} and write it " + how
+	return "set environment: {NAME: " + strconv.Quote(h.Expr) + "} and write it " + how
 }
 
 // walker finds the place of each placeholder in a parsed text.

@@ -79,7 +79,7 @@ func TestValuesThatAreNotSafeAreRefused(t *testing.T) {
 		{"empty", map[string]model.Value{"command": filled("%", "")}, "command: command is empty"},
 		{"raw", map[string]model.Value{"command": raw}, "command: ${raw.var.x} is for the text of a shell, and no shell reads this command; write ${var.x}: it is one word, or part of one, whatever it holds"},
 		{"a shell that quotes in its own way", map[string]model.Value{"command": filled("echo %", "x"), "shell": list("fish", "-c")},
-			`command: settle does not know how fish quotes, and so cannot put a value into its text; set environment: {NAME: ${var.x}} and write it in the command, as that program reads its variables`},
+			`command: settle does not know how fish quotes, and so cannot put a value into its text; set environment: {NAME: "${var.x}"} and write it in the command, as that program reads its variables`},
 		{"arithmetic", map[string]model.Value{"command": filled("echo $((%))", "x"), "provider": text("shell")},
 			`command: ${var.x} stands in arithmetic, where a text can be made to run commands: its value cannot be kept as data there; write ${raw.var.x} where it is a number and nothing else: declare it with type: int`},
 	} {
