@@ -287,8 +287,8 @@ func (j *ruleInput) hasRival() bool {
 
 // separateCheckouts is the advice for two checkouts on a workstation, when no work is left that a new state would lose.
 // A host of an inventory needs its name.
-const separateCheckouts = "if they are checkouts of one project that deploys nothing, remove the key name: " +
-	"each then has its own state and lock"
+const separateCheckouts = "if they are checkouts of one project that deploys nothing, remove the key name, " +
+	"or set a different SETTLE_STATE_DIR for each checkout: each then has its own state and lock"
 
 func (j *ruleInput) findSameName() *Finding {
 	if !j.hasRival() {
@@ -303,7 +303,10 @@ func (j *ruleInput) findSameName() *Finding {
 		}
 	}
 	f := NewSameName(j.Manifest.Name, j.State.SameNameFile, false)
-	if j.Host.Name == "" && !j.State.HasWork {
+	switch {
+	case j.State.HasWork: // each task warns until that work is done
+		f.Suggestion = "if they are checkouts of one project, " + adviseFinishing("the other checkout's work", j.State.SameNameFile)
+	case j.Host.Name == "":
 		f.Suggestion = separateCheckouts
 	}
 	return f
@@ -315,7 +318,12 @@ func (j *ruleInput) refuseTask(id string) *Finding {
 	rival := j.State.SameNameFile
 	return newFinding(RefusesApply, exit.Unwritten,
 		describeRival(j.Manifest.Name, rival)+", and "+cmp.Or(id, "this task")+" could disturb the work that is left there",
-		"finish that work in its own directory first: settle owed "+shelltext.Quote(rival)+" lists it")
+		adviseFinishing("that work", rival))
+}
+
+// adviseFinishing returns the suggestion for the work that the manifest rival has left.
+func adviseFinishing(work, rival string) string {
+	return "finish " + work + " in its own directory first: settle owed " + shelltext.Quote(rival) + " lists it"
 }
 
 func describeRival(name, rival string) string {
@@ -327,7 +335,7 @@ func describeRival(name, rival string) string {
 func NewSameName(name, rival string, hasWork bool) *Finding {
 	message := describeRival(name, rival)
 	if !hasWork {
-		return newFinding(Warns, exit.OK, message+": give one of them another name", "")
+		return newFinding(Warns, exit.OK, message+": if they are two projects, give one of them another name", "")
 	}
 	return newFinding(RefusesApply, exit.Unwritten, message+", and refreshes or unfinished work are left from its last run: "+
 		"apply that one first, give one of them another name, or take the state over with settle apply --adopt", "")
