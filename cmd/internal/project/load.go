@@ -197,6 +197,7 @@ func (l *Loaded) decode(ctx context.Context) {
 	if o.Strict {
 		problems, warnings = RefuseWarnings(problems, warnings)
 	}
+	problems = l.explainRunnerFile(problems)
 	l.Problems, l.Warnings = problems, warnings
 	if m != nil {
 		l.Name = m.Name
@@ -211,6 +212,19 @@ func (l *Loaded) decode(ctx context.Context) {
 		l.Whole = m
 	}
 }
+
+// explainRunnerFile replaces the problems of a file such as a Makefile by one problem that says what the file is. A file
+// with a key of a manifest keeps its problems, whatever its name is.
+func (l *Loaded) explainRunnerFile(problems model.Problems) model.Problems {
+	advice := argfiles.AdviseOnRunnerFile(l.Path)
+	if len(problems) == 0 || advice.Message == "" || manifestKey().Match(l.Source.Bytes) {
+		return problems
+	}
+	return model.Problems{{Pos: model.Pos{File: l.Path, Line: 1, Column: 1}, Advice: advice}}
+}
+
+// manifestKey matches a line that begins a part of a manifest.
+var manifestKey = model.Pattern(`(?m)^(edition|resources|ccm):`)
 
 // read loads the manifest, or only its name.
 func (l *Loaded) read(ctx context.Context) (manifests.Result, error) {

@@ -18,9 +18,9 @@ import (
 // It refuses a manifest further up that belongs to another user. Anyone who can write to a parent directory, such as /tmp,
 // could otherwise choose the commands that run.
 func FindNearest() (string, error) {
-	path := findAbove()
+	path := findUpTo(git.FindTop("."), DefaultManifest)
 	switch {
-	case path == "":
+	case path == "" || path == DefaultManifest:
 		return DefaultManifest, nil
 	case belongsToOther(path):
 		return "", fmt.Errorf("%s belongs to another user: if you trust it, name it with -f %s", path, shelltext.Quote(path))
@@ -28,23 +28,34 @@ func FindNearest() (string, error) {
 	return path, nil
 }
 
-// findAbove returns the nearest DefaultManifest above the working directory in its checkout. It returns "" if there is none,
-// or if the working directory has one. Like git, it follows the real parents, not the parents of a symlink in $PWD.
-func findAbove() string {
-	top := git.FindTop(".")
-	if top == "" || mayExist(DefaultManifest) {
-		return ""
+// findUpTo returns the nearest file with one of the names, in the working directory or above it up to the directory top.
+// If top is "", it searches only the working directory. It returns "" if there is no such file. Like git, it follows the
+// real parents, not the parents of a symlink in $PWD.
+func findUpTo(top string, names ...string) string {
+	if name := findIn(".", names); name != "" || top == "" {
+		return name
 	}
 	up := ""
 	for dir := git.Resolve("."); dir != top && dir != filepath.Dir(dir); {
 		dir, up = filepath.Dir(dir), filepath.Join(up, "..")
-		if !mayExist(filepath.Join(dir, DefaultManifest)) {
+		name := findIn(dir, names)
+		if name == "" {
 			continue
 		}
 		if git.Resolve(up) != dir { // filepath.Abs removes .. from $PWD, which would lead to the parent of a symlink
 			up = dir
 		}
-		return filepath.Join(up, DefaultManifest)
+		return filepath.Join(up, name)
+	}
+	return ""
+}
+
+// findIn returns the first of the names that exists in dir, or "".
+func findIn(dir string, names []string) string {
+	for _, name := range names {
+		if mayExist(filepath.Join(dir, name)) {
+			return name
+		}
 	}
 	return ""
 }
@@ -69,19 +80,11 @@ func belongsToOther(path string) bool {
 	return false
 }
 
-// isTrustedOwner accepts the files of the user who runs settle. Root also accepts the files of the user who ran sudo.
+// isTrustedOwner accepts the files of the user who runs settle, and the files of root, who could change them anyway. Root
+// also accepts the files of the user who ran sudo.
 func isTrustedOwner(owner, euid int, sudoUID string) bool {
-	return owner == euid || euid == 0 && strconv.Itoa(owner) == sudoUID
-}
-
-// explainMissingDefault returns the error for a working directory without DefaultManifest.
-func explainMissingDefault() error {
-	path := findAbove()
-	switch {
-	case path == "":
-		return errors.New("no such file: name a manifest, or make one with settle init")
-	case belongsToOther(path):
-		return fmt.Errorf("no such file, and %s belongs to another user: name a manifest that you trust", shelltext.Quote(path))
+	if owner == euid || owner == 0 {
+		return true
 	}
-	return fmt.Errorf("no such file, but the checkout has %s: name that manifest, or change to its directory", shelltext.Quote(path))
+	return euid == 0 && strconv.Itoa(owner) == sudoUID
 }

@@ -99,7 +99,7 @@ func TestIsTrustedOwner(t *testing.T) {
 	}{
 		{1000, 1000, "", true},
 		{1001, 1000, "", false},
-		{0, 1000, "", false},
+		{0, 1000, "", true},
 		{1000, 0, "", false},
 		{1000, 0, "1000", true},
 		{0, 0, "1000", true},
