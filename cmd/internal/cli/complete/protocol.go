@@ -121,7 +121,7 @@ func (c *Completer) replyWithWords(shell, at, word string, words []string) []byt
 			o.Value = ans.Prefix + o.Value
 		}
 		if isPrintable(o.Value) {
-			b.WriteString(o.Value + "\t" + escape.Text(o.About) + "\n")
+			b.WriteString(o.Value + "\t" + escape.FirstLine(o.About) + "\n")
 		}
 	}
 	return []byte(b.String())

@@ -16,6 +16,17 @@ import (
 // \u202e). Backslashes stay as they are, so that escaping twice changes nothing.
 func Text(text string) string { return escape(text, "") }
 
+// FirstLine is Text for the first line that is not blank. A list shows only that line of a description.
+func FirstLine(text string) string {
+	line, _, _ := strings.Cut(strings.TrimSpace(text), "\n")
+	return Text(strings.TrimSpace(line))
+}
+
+// JoinLines is Text for prose, such as a description. It joins the lines with spaces, and leaves out empty lines.
+func JoinLines(text string) string {
+	return Text(strings.Join(strings.FieldsFunc(text, func(r rune) bool { return r == '\n' }), " "))
+}
+
 // Line is Text for a line of output: it keeps tabs.
 func Line(text string) string { return escape(text, "\t") }
 

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/settle-cm/settle/cmd/internal/report/escape"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
 )
 
@@ -26,7 +27,7 @@ func ListText(rows []Listed) []byte {
 	}
 	var lines [][]string
 	for _, r := range rows {
-		about := strings.TrimSpace(r.Description + " " + render.DescribeInstances(r.ID, r.Instances))
+		about := strings.TrimSpace(escape.FirstLine(r.Description) + " " + render.DescribeInstances(r.ID, r.Instances))
 		if r.Alias != "" {
 			about = strings.TrimSpace("(" + r.Alias + ") " + about)
 		}

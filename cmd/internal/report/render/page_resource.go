@@ -110,7 +110,7 @@ func resultKey(o *model.ResourceReport) string {
 func newPageResource(o *model.ResourceReport) pageResource {
 	x := pageResource{
 		style: styleOf(o), ID: escape.Text(o.ID), Type: escape.Text(o.Type), Name: escape.Text(o.Name), Status: resultKey(o), group: groupOf(o), Reason: reasonText(o),
-		Place: escape.Text(o.String()), Alias: escape.Text(o.Alias), Description: escape.Text(o.Description),
+		Place: escape.Text(o.String()), Alias: escape.Text(o.Alias), Description: escape.JoinLines(o.Description),
 		Command: fact{commandLabel(o), escapeLines(o.Command)}, Output: escapeLines(strings.Join(outputLines(o), "\n")), Truncated: o.Truncated,
 		Ended: endText(o), Diff: diffLines(o.Diff), Open: isFailure(o),
 	}

@@ -127,7 +127,7 @@ func resourceRow(r *model.Report, o *model.ResourceReport, opts Options) row {
 	}
 	planned := mode.Parse(r.Mode) == mode.Plan
 	if o.Description != "" && (planned || opts.Verbose) {
-		line.below = append(line.below, opts.paint(faint, escape.Text(o.Description)))
+		line.below = append(line.below, opts.paint(faint, escape.JoinLines(o.Description)))
 	}
 	if opts.Verbose && len(o.Tags) > 0 {
 		line.below = append(line.below, "tags: "+escape.Text(strings.Join(o.Tags, ", ")))
