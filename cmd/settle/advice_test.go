@@ -30,6 +30,10 @@ func TestWrongCommandLinesSayWhatToWrite(t *testing.T) {
 		{"apply --out x", `unknown flag --out; it is a flag of settle plan`},
 		{"apply --all", `unknown flag --all; it is a flag of settle forget, pause, resume, capture, help`},
 		{"apply --json", `unknown flag --json; did you mean "--output json"?`}, // which version takes
+		{"task --stream", `unknown flag --stream; leave it out, because a task always streams its output`},
+		{"task --taskfile x", `unknown flag --taskfile; to name a manifest, use -f FILE`},
+		{"task --jobs 2", `unknown flag --jobs; did you mean "--parallel"?`},
+		{"task --target x", `unknown flag --target`}, // it has no --only
 		{"apply --zzzzzz", `unknown flag --zzzzzz`},
 		{"plan --only", `--only: REF is missing`},
 		{"plan --tags", `--tags: TAG is missing`},

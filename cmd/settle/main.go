@@ -73,6 +73,7 @@ func runProgram(args []string, stdin io.Reader, stdout, stderr io.Writer) int {
 		a.err.PrintText(formatShortHelp(commandModel()))
 		endings = []exit.Ending{{Refused: &exit.Refusal{Code: exit.Usage, Err: errors.New("no command")}}}
 	case err != nil:
+		a.suggestTask(err)
 		a.err.PrintError(err.Error())
 		a.err.PrintText(shortUsage(err))
 		endings = []exit.Ending{{Refused: &exit.Refusal{Code: exit.Usage, Err: err}}}

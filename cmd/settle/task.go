@@ -14,6 +14,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/project/argfiles"
 	"github.com/settle-cm/settle/cmd/internal/remote/operator"
+	"github.com/settle-cm/settle/cmd/internal/report/escape"
 	"github.com/settle-cm/settle/cmd/internal/report/publish"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
 	"github.com/settle-cm/settle/cmd/internal/report/terminal"
@@ -86,6 +87,12 @@ func findManifest(file string) (string, error) {
 	return argfiles.FindNearest()
 }
 
+// isForOtherHosts reports whether the manifest at path has the key hosts.
+func isForOtherHosts(path string) bool {
+	var hosts operator.Targets
+	return hosts.Resolve(path) != nil || hosts.IsRemote()
+}
+
 func (c *taskCommand) run(a *app) []exit.Ending {
 	words := c.cutWords(a)
 	if len(c.Names) == 0 && len(words) > 0 {
@@ -98,8 +105,7 @@ func (c *taskCommand) run(a *app) []exit.Ending {
 	if err := c.reportFlags().checkFiles(append(c.files(), path)); err != nil {
 		return a.printRefusal(&exit.Refusal{Code: exit.Usage, Err: err})
 	}
-	var hosts operator.Targets
-	if err := hosts.Resolve(path); err != nil || hosts.IsRemote() {
+	if isForOtherHosts(path) {
 		return a.printRefusal(exit.Refuse(exit.Usage, "%s is for other hosts, and settle task runs only on this machine: use settle apply --only NAME", path))
 	}
 	if len(c.Names) == 0 {
@@ -160,6 +166,9 @@ func (c *taskCommand) list(a *app, path string) []exit.Ending {
 		rows = append(rows, []string{r.Name, l.Redactor.Redact(r.Description)})
 	}
 	a.redactFor("text", &rows)
+	for _, row := range rows { // after redaction, because a secret may have several lines
+		row[1] = escape.FirstLine(row[1])
+	}
 	a.print(render.AlignColumns(rows))
 	return []exit.Ending{{Report: &l.Report}}
 }

@@ -49,13 +49,16 @@ var taskRunnerHints = map[string]string{
 const (
 	listTasksHint = "settle task without a name lists the commands"
 	planTaskHint  = "to see what would run, use --dry-run"
+	taskFileHint  = "to name a manifest, use -f FILE"
 )
 
-// taskHints has the suggestions of settle task for flags of task runners.
+// taskHints has the suggestions of settle task for flags of task runners and of settle apply.
 var taskHints = map[string]string{
 	"--list": listTasksHint, "-l": listTasksHint,
-	"--dry": planTaskHint, "-n": planTaskHint,
-	"--watch": taskRunnerHints["--watch"],
+	"--dry": planTaskHint, "-n": planTaskHint, "--check": planTaskHint, "--noop": planTaskHint,
+	"--manifest": taskFileHint, "--makefile": taskFileHint, "--justfile": taskFileHint, "--taskfile": taskFileHint,
+	"--watch":  taskRunnerHints["--watch"],
+	"--stream": "leave it out, because a task always streams its output",
 }
 
 // The messages of kong that are reworded. kong has no error types for them.
@@ -70,6 +73,8 @@ var (
 // Mistake is a mistake in a command line, with a suggestion where there is one.
 type Mistake struct {
 	model.Advice
+	UnknownCommand string // the first word, if it is no command of settle
+
 	cause error
 }
 
@@ -90,12 +95,16 @@ func Explain(err error, extensions, fileFormats []string) error {
 	said := secret.HideCredentials(wrong.Error())
 	node := cmp.Or(wrong.Context.Selected(), wrong.Context.Model.Node)
 	var advice model.Advice
+	var command string
 	if m := unknownMessage().FindStringSubmatch(said); m != nil {
 		near := strings.TrimPrefix(m[3], ", ")
 		if len(m[2]) == len("-x") { // every short flag is near
 			near = ""
 		}
 		advice = explainUnknownWord(node, m[1], m[2], near, extensions)
+		if isUnknownCommand(node, m[1]) {
+			command = m[2]
+		}
 	} else if m := missingMessage().FindStringSubmatch(said); m != nil {
 		if flag := FindFlag(node, "--"+m[1]); flag != nil {
 			advice.Message = fmt.Sprintf("--%s: %s is missing", m[1], flag.PlaceHolder)
@@ -108,17 +117,33 @@ func Explain(err error, extensions, fileFormats []string) error {
 		advice = model.Advice{Message: "--output: " + m[1] + " is written only to a file", Suggestion: "use --report " + m[1] + "=FILE"}
 	}
 	advice.Message = cmp.Or(advice.Message, said)
-	return &Mistake{advice, err}
+	return &Mistake{Advice: advice, UnknownCommand: command, cause: err}
+}
+
+// isUnknownCommand reports whether kong has refused a word in the place of settle's command. said is kong's message.
+func isUnknownCommand(node *kong.Node, said string) bool {
+	return said == "unexpected argument" && len(node.Children) > 0 && node.Type == kong.ApplicationNode
+}
+
+// replaceFlag returns what settle has for a flag of another tool. It returns "" if that is a flag which the command at
+// node lacks.
+func replaceFlag(node *kong.Node, word string) string {
+	replacement := FlagReplacements[word]
+	flag, _, _ := strings.Cut(replacement, " ")
+	if node.Leaf() && strings.HasPrefix(flag, "--") && FindFlag(node, flag) == nil {
+		return ""
+	}
+	return replacement
 }
 
 // explainUnknownWord suggests a replacement for a word that a command does not take, or
 // passes on the suggestion of kong, near.
 func explainUnknownWord(node *kong.Node, said, word, near string, extensions []string) model.Advice {
-	isCommand := said == "unexpected argument" && len(node.Children) > 0 && node.Type == kong.ApplicationNode
+	isCommand := isUnknownCommand(node, said)
 	if isCommand {
 		said = "unknown command"
 	}
-	replacement := FlagReplacements[word]
+	replacement := replaceFlag(node, word)
 	switch {
 	case isCommand && CommandReplacements[word] != "":
 		replacement = "settle " + CommandReplacements[word]
