@@ -42,6 +42,12 @@ func listConverged(n, keep int) []model.Record {
 	return records
 }
 
+// listKilled returns the records of n killed runs, and of a last run that keeps them in the history.
+func listKilled(n int) []model.Record {
+	records := slices.DeleteFunc(listCalls(n, n), func(r model.Record) bool { return r.Kind != model.RecordRun })
+	return append(records, listCalls(1, n)...)
+}
+
 func TestWhichJournalsAreCompacted(t *testing.T) {
 	t.Parallel()
 	for name, row := range map[string]struct {
@@ -55,6 +61,7 @@ func TestWhichJournalsAreCompacted(t *testing.T) {
 		"a large state and fewer dropped records": {append(listLastStates(200), listCalls(70, 0)...), 0, true},
 		"a large state and more dropped records":  {append(listLastStates(200), listCalls(100, 0)...), 1, true},
 		"a long history":                          {listConverged(1000, 1000), 0, true},
+		"a long history of killed runs":           {listKilled(2000), 0, true},
 		"a long history and dropped records":      {listCalls(1000, 1000), 1, true},
 	} {
 		s, rewrites := newStore(t), 0
@@ -72,6 +79,20 @@ func TestWhichJournalsAreCompacted(t *testing.T) {
 		}
 		if size := read(t, s).size; rewrites != row.rewrites || size > compactAbove != row.isLong {
 			t.Errorf("%s: %d rewrites, want %d; it has %d bytes", name, rewrites, row.rewrites, size)
+		}
+	}
+}
+
+func TestKeptRunsAreCountedAsInTheHistory(t *testing.T) {
+	t.Parallel()
+	for _, row := range []struct{ converged, others, keep int }{{3, 4, 0}, {60, 4, 0}, {3, 60, 0}, {60, 70, 65}, {3, 4, 1}} {
+		converged := listConverged(row.converged, row.keep)
+		for i := range converged {
+			converged[i].Run += "c"
+		}
+		j := Journal{Snapshot: Snapshot{records: append(converged, listCalls(row.others, row.keep)...)}}
+		if got, want := j.countKeptRuns(), len(j.Runs()); got != want {
+			t.Errorf("%+v: counted %d runs, want %d", row, got, want)
 		}
 	}
 }
