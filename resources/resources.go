@@ -194,6 +194,7 @@ func NewTable(w World) Table {
 			Key: env.Key, BackupDir: env.BackupDir, StateDir: w.StateDir, Redact: w.Redact, Purged: purged, EditedBy: editor.EditedBy,
 			Declares: accounts.DeclareDirectory, DeclaresChange: accounts.DeclareChange, TreeOwners: treeOwners, Setypes: env.Setypes, Copies: copies,
 			EndsLogins: user.JudgeEntry(env, accounts), KeyFiles: user.ListKeyFiles(accounts), ForbidsCopies: w.ForbidsCopies,
+			IsOverSSH:  w.AskController != nil,
 			HasSecrets: func() bool { return w.Inputs == nil || w.Inputs.Secrets == nil || len(w.Inputs.Secrets()) > 0 },
 		}), w.Site),
 		pkg.Type(managers),

@@ -47,6 +47,7 @@ func (f *file) Check(ctx context.Context, ask model.Ask) (model.Decision, error)
 			f.addSubjects(reversal, c)
 			f.warnOfLogins(ctx, &s, c)
 			f.noteMounts(&s, c)
+			d.Once = append(d.Once, f.noteTarget(c)...)
 			f.addForeign(&s, c, &ask)
 			f.announceCopy(ask, c)
 			err = cmp.Or(err, f.checkVault(&s, c))
@@ -95,7 +96,7 @@ func (f *file) Check(ctx context.Context, ask model.Ask) (model.Decision, error)
 	if s.detailed != nil {
 		d.ShownDiff = strings.NewReplacer(s.detailed...).Replace(d.Diff)
 	}
-	d.Causes, d.Leaves, d.Notes = append(s.causes.found, s.initial...), s.leaves, s.notes
+	d.Causes, d.Leaves, d.Notes = append(s.causes.found, s.initial...), s.leaves, append(s.notes, d.Once...)
 	d.Brief.Parent = s.parent
 	if ask.Preview && s.action == model.ActionCreate {
 		d.Obstacles = f.addMissingDirectory(ask, d.Obstacles)

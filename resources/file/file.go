@@ -55,6 +55,8 @@ type Options struct {
 	EndsLogins func(ctx context.Context, path, owner, group string, mode uint32) string
 	// KeyFiles returns the authorized_keys of all accounts. It is set together with EndsLogins.
 	KeyFiles func(ctx context.Context) []string
+	// IsOverSSH is set if the manifest's directory is a host's private copy of the project.
+	IsOverSSH bool
 	// HasSecrets reports whether Redact knows any secret, so that sources have to be searched. If nil, they always are.
 	HasSecrets func() bool
 	// ForbidsCopies reports whether the user has set undo to never. A replaced file then gets no backup unless it has
