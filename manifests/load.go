@@ -355,6 +355,7 @@ func loadRound(src Source, types schema.Types, keepBodies bool, rounds *outputs.
 			m.Checks = append(m.Checks, c.Check)
 		}
 	}
+	m.MissedOutputs = l.env.FileLoops().FindMissed(m.Resources)
 	l.findShared()
 	l.takeOutFacts()
 	l.addDigests()

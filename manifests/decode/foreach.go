@@ -34,6 +34,7 @@ func (d *decoder) listItems(f *file, item outline.Item, n *yaml.Node, defs *defa
 		}
 	}
 	f.after = after
+	d.env.FileLoops().Declare(f.Pos(n), f.Pos(item.Name), parse.Lookup(item.Properties, "require"), parse.Lookup(item.Properties, "subscribe"))
 	if unread = slices.Concat(f.waits, unread); len(unread) > 0 && len(items) == 0 {
 		return []eval.Item{eval.NewWaitingItem(unread)}, true
 	}
@@ -108,6 +109,8 @@ func evaluateItems(env *eval.Env, frame eval.Frame, n *yaml.Node, isOff func() b
 func suggestList(written string) string {
 	root, _, isPath := strings.Cut(written, ".")
 	switch path, _, hasDefault := strings.Cut(written, ":-"); {
+	case strings.Contains(written, "*") && !strings.Contains(written, "var.") && !strings.Contains(written, "jinja."):
+		return `to loop over files, write ${files("PATTERN")}`
 	case value.MayHaveExpression(written) && hasDefault:
 		return fmt.Sprintf("a default after :- is a string: write %s ?? []}", path)
 	case strings.Contains(written, "jinja.lookup(") && strings.Contains(written, "fileglob"):

@@ -1,6 +1,7 @@
 package eval
 
 import (
+	"cmp"
 	"errors"
 	"slices"
 	"strings"
@@ -32,6 +33,9 @@ func (e *Env) compute(f Frame, n *yaml.Node, x *value.Expr, found *Found) (any, 
 	wrong, _ := errors.AsType[*condition.Error](err)
 	for ; wrong != nil; wrong = wrong.Next {
 		p := f.Problem(f.File.Pos(n), value.Short(x.Text)+": "+asExpression.Replace(wrong.Message), asExpression.Replace(wrong.Suggestion))
+		if !wrong.OfValues {
+			p.Suggestion = cmp.Or(p.Suggestion, expressions.SuggestStem(x.Code))
+		}
 		if !wrong.OfValues && !value.Rendered(1).Has(x.Text) && model.ComputesAnyOperand.In(e.editionOf(f)) { // the ${…} may belong to another language
 			p.Suggestion = strings.Replace(strings.TrimPrefix(p.Suggestion+"; write $${ to keep the text", "; "), "?; w", "? W", 1)
 		}

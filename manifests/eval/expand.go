@@ -56,7 +56,8 @@ func kindOfItem(kind model.Kind) model.Kind {
 	return kind
 }
 
-// expandList returns a copy of a list with values in place of expressions.
+// expandList returns a copy of a list with values in place of expressions. In a list of lines, such as `inputs`, an
+// expression that gives a list adds its items.
 func (e *Env) expandList(f Frame, n *yaml.Node, kind model.Kind, g *expansion) (*yaml.Node, bool) {
 	all := true
 	made := make([]*yaml.Node, 0, len(n.Content))
@@ -68,7 +69,7 @@ func (e *Env) expandList(f Frame, n *yaml.Node, kind model.Kind, g *expansion) (
 		}
 		expanded, ok := e.expand(f, child, kindOfItem(kind), g)
 		all = all && ok
-		if expanded != nil && f.File.IsJinja && kind == model.Lines && expanded.Kind == yaml.SequenceNode {
+		if expanded != nil && kind == model.Lines && expanded.Kind == yaml.SequenceNode && (f.File.IsJinja || child.Kind == yaml.ScalarNode) {
 			made = append(made, expanded.Content...)
 		} else if expanded != nil && expanded.Tag != omittedTag {
 			made = append(made, expanded)

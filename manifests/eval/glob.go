@@ -11,6 +11,7 @@ import (
 	"github.com/bmatcuk/doublestar/v4"
 
 	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/manifests/internal/fileloops"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/model"
 )
@@ -21,6 +22,10 @@ type globMatcher struct {
 	Matched []string                           // absolute paths of all matches so far
 
 	listed map[string][]string // cached results of List, by directory
+
+	loops    fileloops.Set
+	patterns []string // passed to Match by the current `for_each`
+	assumed  string   // the absolute path of a missing file that Match includes; see addFileLoop
 }
 
 // Match returns the sorted files that match pattern. Both are relative to dir. An empty result is an error unless
@@ -38,18 +43,26 @@ func (m *globMatcher) Match(dir, pattern string, mayBeEmpty bool) (paths []strin
 	base, rest := doublestar.SplitPattern(path.Clean(pattern))
 	names, err := m.list(filepath.Join(dir, base))
 	if err != nil {
-		return nil, &model.Advice{Message: fmt.Sprintf("read the directory %s: %v", parse.Quote(base), model.WithoutPath(err)), Suggestion: "a pattern is relative to the file that has it"}
+		return nil, &model.Advice{Message: fmt.Sprintf("read the directory %s: %v", parse.Quote(base), model.WithoutPath(err)), Suggestion: "a pattern is relative to the file that has it, and matches only what exists before any command runs"}
 	}
+	if name, isBelow := strings.CutPrefix(m.assumed, filepath.Join(dir, base)+"/"); isBelow {
+		names = append(slices.Clip(names), name)
+	}
+	m.patterns = append(m.patterns, pattern)
 	for _, name := range names {
-		if name = filepath.ToSlash(name); doublestar.MatchUnvalidated(rest, name) && (!isHidden(name) || isHidden(rest)) {
+		if name = filepath.ToSlash(name); matchesName(rest, name) {
 			paths, m.Matched = append(paths, path.Join(base, name)), append(m.Matched, filepath.Join(dir, base, name))
 		}
 	}
 	if len(paths) == 0 && !mayBeEmpty {
-		return nil, &model.Advice{Message: "no file matches " + parse.Quote(pattern), Suggestion: "to allow that, write files(PATTERN, [])"}
+		return nil, &model.Advice{Message: "no file matches " + parse.Quote(pattern), Suggestion: adviseOnNoMatch(base, rest, names)}
 	}
 	slices.Sort(paths)
 	return paths, nil
+}
+
+func matchesName(pattern, name string) bool {
+	return doublestar.MatchUnvalidated(pattern, name) && (!isHidden(name) || isHidden(pattern))
 }
 
 func isHidden(name string) bool { return strings.Contains("/"+name, "/.") }

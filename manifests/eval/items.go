@@ -24,7 +24,11 @@ func (e *Env) EvaluateItems(f Frame, n *yaml.Node) (any, Found, bool) {
 	}
 	var found Found
 	f.listsFiles = true
+	e.matcher().patterns = nil
 	v, ok := e.compute(f, n, x, &found)
+	if ok {
+		e.addFileLoop(f, n, x, e.matcher().patterns, v)
+	}
 	ok = ok && e.put(f, n, value.Part{Text: x.Text, Expr: x}, v, &found)
 	return v, e.finish(f, found), ok
 }

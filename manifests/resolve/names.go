@@ -45,7 +45,7 @@ func (x *names) addName(n int, r *model.Resource, sink *entry.Sink) {
 	case first.Ref == r.Ref && first.Pos == r.Pos && x.in.IncludeOf(other) != x.in.IncludeOf(n):
 		message, suggestion = x.explainTwoIncludes(other, n)
 	case first.Ref == r.Ref && first.Pos == r.Pos && x.in.Unrolled[n]:
-		message, suggestion = "for_each makes this name more than once", "put ${each.key} into the name"
+		message, suggestion = "for_each makes this name more than once", "put ${each.value} or ${each.key} into the name"
 	case first.Ref == r.Ref:
 		message = "already defined at " + entry.Line(first.Pos)
 	default:

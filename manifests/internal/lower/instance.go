@@ -60,7 +60,7 @@ func (l *lowering) instantiate(uses []*use) (made []*instance) {
 
 func (l *lowering) refuseTwice(u *use, first *instance) {
 	if first.Pos == u.Pos && first.in == u.in && u.Frame.Item != nil {
-		l.refuse(u.Pos, u.id, "", "for_each makes this name more than once", "put ${each.key} into the name")
+		l.refuse(u.Pos, u.id, "", "for_each makes this name more than once", "put ${each.value} or ${each.key} into the name")
 		return
 	}
 	l.refuse(u.Pos, u.id, "", "already defined at "+l.describePlace(first.Pos, first.Declaration, first.in), "give one of them another name")

@@ -1,0 +1,43 @@
+package eval
+
+import (
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/bmatcuk/doublestar/v4"
+)
+
+// adviseOnNoMatch returns the suggestion for a pattern of files() that matches none of names, which are the files below base.
+// rest is the part of the pattern below base.
+func adviseOnNoMatch(base, rest string, names []string) string {
+	find := func(pattern string) string {
+		at := slices.IndexFunc(names, func(name string) bool { return doublestar.MatchUnvalidated(pattern, name) })
+		if at < 0 {
+			return ""
+		}
+		return names[at]
+	}
+	const allow = "; to allow no match, write files(PATTERN, [])"
+	if name := find(rest); name != "" {
+		return fmt.Sprintf("for a hidden file such as %s, %s", path.Join(base, name), suggestHidden(base, rest, name)) + allow
+	}
+	if name := find(rest + "/**"); name != "" && !isHidden(name) {
+		return fmt.Sprintf("files lists no directories: write %q for the files in them, or list their names in brackets", path.Join(base, rest, "**")) + allow
+	}
+	return "to allow that, write files(PATTERN, [])"
+}
+
+// suggestHidden returns what to write in place of a pattern that has skipped the hidden file name.
+func suggestHidden(base, rest, name string) string {
+	dir, last := path.Split(rest)
+	dotted := dir + "." + last
+	if last == "**" || strings.HasSuffix(rest, "**/*") {
+		dotted = strings.TrimSuffix(rest, "/*") + "/.*/**" // hidden files, and the files in hidden directories
+	}
+	if matchesName(dotted, name) {
+		return fmt.Sprintf("write %q", path.Join(base, dotted))
+	}
+	return `write a pattern such as ".*/**", or list the files in brackets`
+}
