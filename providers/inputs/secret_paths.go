@@ -44,6 +44,9 @@ func (m *Memory) rememberList(q *Query, text string) {
 		}
 	}
 	m.remember(q.listKey(), replaceInPaths(text, pairs))
+	if text != "" {
+		m.rememberDir(q)
+	}
 }
 
 // recallList returns the text that rememberList was given. It returns "" if a path has a secret that has changed since,

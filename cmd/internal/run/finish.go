@@ -28,6 +28,7 @@ func (r *run) collect(ctx context.Context) {
 	r.noteUnrequestedWriters()
 	r.noteGuessedWriters()
 	r.noteMissedOutputs()
+	r.noteOrphanedOutputs()
 	r.addControllerNotes()
 	report.Warnings = append(report.Warnings, noteEmptyOutputs(r.l.Whole, r.results)...)
 	r.err = cmp.Or(r.err, err, r.announceOnce())

@@ -51,8 +51,7 @@ func groupByOnceKey(report *model.Report) map[string][]*model.Problem {
 	add := func(warnings []model.Problem) {
 		for i := range warnings {
 			if w := &warnings[i]; w.OnceKey != "" {
-				sum := sha256.Sum256([]byte(w.ID + "\x00" + w.OnceKey))
-				key := hex.EncodeToString(sum[:16])
+				key := sumOnceKey(w)
 				groups[key] = append(groups[key], w)
 			}
 		}
@@ -62,4 +61,10 @@ func groupByOnceKey(report *model.Report) map[string][]*model.Problem {
 		add(report.Resources[i].Warnings)
 	}
 	return groups
+}
+
+// sumOnceKey returns the key under which the state records that w has been reported.
+func sumOnceKey(w *model.Problem) string {
+	sum := sha256.Sum256([]byte(w.ID + "\x00" + w.OnceKey))
+	return hex.EncodeToString(sum[:16])
 }

@@ -33,6 +33,7 @@ type runState struct {
 
 	lastChange  string         // see model.SavedPlan
 	nameRecords []model.Record // records from updateForNames; a refused run must not write them
+	departed    []string       // ids of the commands that have a last state, but have left the manifest
 	refusal     *model.Problem // a plan's first "apply will refuse" warning
 
 	outdated *journal.Outdated // nil unless the state of the last apply was not saved

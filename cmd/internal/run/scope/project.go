@@ -61,6 +61,7 @@ func NewProject(report model.Report, l *project.Loaded) *Project {
 // use makes l the latest load, selects all its resources, and replaces the report's diagnostics.
 func (p *Project) use(l *project.Loaded) {
 	p.Loaded, p.Manifest, p.Facts, p.Refused = l, l.Whole, l.FactsAtLoad, l.Failure
+	p.InputFiles.Dir = l.Source.Dir
 	if l.FallbackIdentity != "" {
 		p.Manifest = &model.Manifest{Identity: l.FallbackIdentity}
 	}
