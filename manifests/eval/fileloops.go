@@ -13,17 +13,21 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
+// maxEvaluations limits how often a `for_each` is evaluated again with a missing file.
+const maxEvaluations = 20
+
 // FileLoops returns the loops that have called files() so far.
 func (e *Env) FileLoops() *fileloops.Set { return &e.matcher().loops }
 
 // addFileLoop records the `for_each` at n, whose expression x has called files() with patterns, and returned items.
 func (e *Env) addFileLoop(f Frame, n *yaml.Node, x *value.Expr, patterns []string, items any) {
-	m := e.matcher()
+	m, evaluations := e.matcher(), 0
 	m.loops.Add(fileloops.Loop{Pos: f.File.Pos(n), Dir: f.Dir, FindPattern: func(file string) string {
 		at := slices.IndexFunc(patterns, func(pattern string) bool { return m.lacks(f.Dir, pattern, file) })
-		if at < 0 {
+		if at < 0 || evaluations == maxEvaluations {
 			return ""
 		}
+		evaluations++
 		// The expression may filter the file out, or add it by name.
 		matched := m.Matched
 		m.assumed = file
@@ -49,11 +53,19 @@ func countItems(v any) int {
 	return len(different)
 }
 
-// lacks reports whether a pattern that Match has accepted would match the absolute path file, which does not exist.
+// lacks reports whether a pattern that Match has accepted matches the absolute path file, but has not found it. Call it
+// only after all loops are evaluated.
 func (m *globMatcher) lacks(dir, pattern, file string) bool {
 	base, rest := doublestar.SplitPattern(path.Clean(pattern))
-	dir = filepath.Join(dir, base)
-	name, isBelow := strings.CutPrefix(file, dir+"/")
-	isListed := func(other string) bool { return other == name || strings.HasPrefix(other, name+"/") }
-	return isBelow && matchesName(rest, name) && !slices.ContainsFunc(m.listed[dir], isListed)
+	name, isBelow := strings.CutPrefix(file, filepath.Join(dir, base)+"/")
+	if !isBelow || !matchesName(rest, name) {
+		return false
+	}
+	if m.isMatched == nil {
+		m.isMatched = make(map[string]bool, len(m.Matched))
+		for _, matched := range m.Matched {
+			m.isMatched[matched] = true
+		}
+	}
+	return !m.isMatched[file]
 }

@@ -23,9 +23,10 @@ type globMatcher struct {
 
 	listed map[string][]string // cached results of List, by directory
 
-	loops    fileloops.Set
-	patterns []string // passed to Match by the current `for_each`
-	assumed  string   // the absolute path of a missing file that Match includes; see addFileLoop
+	loops     fileloops.Set
+	patterns  []string        // passed to Match by the current `for_each`
+	assumed   string          // the absolute path of a missing file that Match includes; see addFileLoop
+	isMatched map[string]bool // Matched as a set; built by lacks
 }
 
 // Match returns the sorted files that match pattern. Both are relative to dir. An empty result is an error unless

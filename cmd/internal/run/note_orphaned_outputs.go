@@ -11,6 +11,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/run/scope"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
+	"github.com/settle-cm/settle/model/fileset"
 )
 
 // maxNamedOutputs limits the length of the note on orphaned outputs.
@@ -53,7 +54,7 @@ func (r *run) noteOrphanedOutputs() {
 }
 
 // listOrphanedOutputs returns the absolute paths of the outputs of a command that exist, and are not claimed.
-func listOrphanedOutputs(l *scope.Project, id string, claims pathClaims) []string {
+func listOrphanedOutputs(l *scope.Project, id string, claims *pathClaims) []string {
 	return slices.DeleteFunc(l.InputFiles.ListOutputs(id), func(path string) bool {
 		_, err := os.Lstat(path)
 		return err != nil || claims.cover(path)
@@ -63,12 +64,12 @@ func listOrphanedOutputs(l *scope.Project, id string, claims pathClaims) []strin
 // pathClaims are the paths that the declared resources manage or write. They include those of resources that are off.
 type pathClaims struct {
 	files    map[string]bool
-	trees    map[string]bool // under `creates`; each stands for everything below it too
-	commands []*model.Resource
+	trees    map[string]bool // under `creates` or `generates`; each stands for everything below it too
+	patterns []*fileset.Set  // the lists under `generates` that have a wildcard or an exclusion
 }
 
-func listClaims(whole *model.Manifest) pathClaims {
-	c := pathClaims{files: map[string]bool{}, trees: map[string]bool{}}
+func listClaims(whole *model.Manifest) *pathClaims {
+	c := &pathClaims{files: map[string]bool{}, trees: map[string]bool{}}
 	for n := range whole.Resources {
 		r := &whole.Resources[n]
 		for _, claim := range slices.Concat(r.Objects, r.OffObjects) {
@@ -81,20 +82,30 @@ func listClaims(whole *model.Manifest) pathClaims {
 				c.trees[path] = true
 			}
 		}
-		if r.Footprint.Generates != nil {
-			c.commands = append(c.commands, r)
-		}
+		c.addGenerated(r.Footprint.Generates)
 	}
 	return c
 }
 
-func (c pathClaims) cover(path string) bool {
+func (c *pathClaims) addGenerated(set *fileset.Set) {
+	switch {
+	case set == nil:
+	case set.Exclude != nil || slices.ContainsFunc(set.Include, func(p fileset.Pattern) bool { return p.Rest != "" }):
+		c.patterns = append(c.patterns, set)
+	default:
+		for _, p := range set.Include {
+			c.trees[p.Base] = true
+		}
+	}
+}
+
+func (c *pathClaims) cover(path string) bool {
 	for dir := path; dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
 		if c.trees[dir] {
 			return true
 		}
 	}
-	return c.files[path] || slices.ContainsFunc(c.commands, func(r *model.Resource) bool { return r.Footprint.Generates.Contains(path, false) })
+	return c.files[path] || slices.ContainsFunc(c.patterns, func(set *fileset.Set) bool { return set.Contains(path, false) })
 }
 
 // nameFiles returns the paths relative to dir if they are below it. For many paths, it returns their number and their common

@@ -75,7 +75,6 @@ func (s *Set) FindMissed(resources []model.Resource) (missed []model.MissedOutpu
 }
 
 func (l *Loop) findMissed(resources []model.Resource) (missed []model.MissedOutput) {
-	const most = 20 // each match evaluates the `for_each` again
 	item, dependencies := l.listDependencies(resources)
 	for _, n := range dependencies {
 		for _, path := range listOutputs(&resources[n]) {
@@ -84,9 +83,6 @@ func (l *Loop) findMissed(resources []model.Resource) (missed []model.MissedOutp
 				missed = append(missed, model.MissedOutput{
 					Pos: l.Pos, Pattern: pattern, Dir: l.Dir, Path: relative, Command: resources[n].ID(), Item: item,
 				})
-			}
-			if len(missed) == most {
-				return missed
 			}
 		}
 	}
