@@ -71,7 +71,7 @@ func (d *decoder) decodeQuestions(f file, k schema.QuestionKey, prefix string) {
 // short form, which is just a command or a URL.
 func (d *decoder) decodeCheck(frame eval.Frame, item outline.Item, r *resource, isBare bool) {
 	body, since, unread := &d.body, d.sink.Mark(), d.env.MarkReads()
-	d.readProperties(frame, item, body, r)
+	d.readProperties(frame, item, nil, body, r)
 	d.env.DropUnset(body.Values)
 	if url, ok := takeForURL(body.Values["command"]); ok && isBare {
 		delete(body.Values, "command")

@@ -89,7 +89,7 @@ func (d *decoder) decodeFile(f file, s outline.Section) {
 				d.out.IDs = slices.Grow(d.out.IDs, item.Count)
 			}
 		case outline.Defaults:
-			current = d.readDefaults(f, v, item.Properties).over(f.defaults[v.Name])
+			current = d.readDefaults(f, v, item.Properties, f.defaults[v.Name]).over(f.defaults[v.Name])
 		case outline.Resource:
 			if d.skip == nil || !d.skip(item) {
 				d.decodeAll(f, item, current)

@@ -1,6 +1,7 @@
 package decode
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 
@@ -22,7 +23,7 @@ func (d *defaults) over(others *defaults) *defaults {
 	if d == nil {
 		return others
 	}
-	sum := &defaults{maps.Clone(others.values), maps.Clone(others.uses), maps.Clone(others.later)}
+	sum := &defaults{maps.Clone(others.values), maps.Clone(others.uses), maps.Clone(others.later), cmp.Or(d.environment, others.environment)}
 	for _, word := range slices.Concat(slices.Collect(maps.Keys(d.values)), slices.Collect(maps.Keys(d.later))) {
 		delete(sum.values, word)
 		delete(sum.uses, word)
@@ -50,7 +51,7 @@ func (d *decoder) readFileDefaults(f file, n *yaml.Node) map[string]*defaults {
 	all := map[string]*defaults{}
 	for key, value := range parse.Pairs(n) {
 		if v := d.Types.ByName[key.Value]; v != nil {
-			all[key.Value] = d.readDefaults(f, v, value)
+			all[key.Value] = d.readDefaults(f, v, value, nil)
 		} else if !d.sink.SkipProblem(f.Pos(key)) {
 			u := schema.UnknownType(key.Value, d.Types.Names)
 			f.Refuse(d.sink, key, u.Message, u.Suggestion)
@@ -59,8 +60,8 @@ func (d *decoder) readFileDefaults(f file, n *yaml.Node) map[string]*defaults {
 	return all
 }
 
-// readDefaults reads the defaults for resources of one type, nil for none.
-func (d *decoder) readDefaults(f file, v *schema.Vocabulary, n *yaml.Node) *defaults {
+// readDefaults reads the defaults for resources of one type, nil for none. For the defaults of a list, outer has those of the file.
+func (d *decoder) readDefaults(f file, v *schema.Vocabulary, n *yaml.Node, outer *defaults) *defaults {
 	if parse.IsNull(n) {
 		return nil
 	}
@@ -74,6 +75,10 @@ func (d *decoder) readDefaults(f file, v *schema.Vocabulary, n *yaml.Node) *defa
 	mayWait := d.env.HasOwnFacts()
 	for key, under := range parse.Pairs(n) {
 		p := v.ByName[key.Value]
+		if p != nil && p.Kind == model.Environment {
+			under = d.replaceEnvironment(frame.In(p.Name), p, under, outer)
+			defs.environment = under
+		}
 		switch {
 		case p == nil:
 			d.refuseProperty(frame, v, key)
@@ -97,7 +102,7 @@ func (d *decoder) readDefaults(f file, v *schema.Vocabulary, n *yaml.Node) *defa
 		}
 	}
 	if !mayWait && d.env.HasOwnFacts() { // a default has missed a fact of another host
-		return d.readDefaults(f, v, n)
+		return d.readDefaults(f, v, n, outer)
 	}
 	return defs
 }

@@ -16,7 +16,7 @@ import (
 )
 
 // readProperties reads the properties that a resource gives itself.
-func (d *decoder) readProperties(frame eval.Frame, item outline.Item, body *model.Body, r *resource) {
+func (d *decoder) readProperties(frame eval.Frame, item outline.Item, defs *defaults, body *model.Body, r *resource) {
 	if item.Properties == nil {
 		return
 	}
@@ -35,7 +35,8 @@ func (d *decoder) readProperties(frame eval.Frame, item outline.Item, body *mode
 				d.refuse(frame.In("name").Subject, frame.File.Pos(key), r.found.Uses, "the name is given already: "+strconv.Quote(body.Name), "drop one of them, or make this one an alias")
 			}
 		default:
-			d.readProperty(frame.In(p.Name), p, key, under, body, r)
+			frame := frame.In(p.Name)
+			d.readProperty(frame, p, key, d.replaceEnvironment(frame, p, under, defs), body, r)
 		}
 	}
 }

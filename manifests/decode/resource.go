@@ -35,7 +35,7 @@ func (d *decoder) decodeResource(f file, item outline.Item, r resource, defs *de
 		return
 	}
 	since, unread := d.sink.Mark(), d.env.MarkReads()
-	d.readProperties(frame, item, body, &r)
+	d.readProperties(frame, item, defs, body, &r)
 	d.inherit(frame, v, defs, body, &r)
 	d.env.DropUnset(body.Values)
 	isVault := d.renderJinja(frame, v, body, &r)
@@ -157,7 +157,7 @@ func (d *decoder) checkNameless(f file, item outline.Item, each *eval.Item, uses
 	since := d.sink.Mark()
 	frame := eval.Frame{File: f.File, Dir: f.base.Dir, Scope: f.scope, Ref: &body.Ref, Item: each}
 	r := resource{found: eval.Found{Uses: slices.Clone(uses)}}
-	d.readProperties(frame, item, &body, &r)
+	d.readProperties(frame, item, defs, &body, &r)
 	r.wrong = entry.Put(r.wrong, "", true)
 	sensitive := body.Bool("sensitive") || r.wrong["sensitive"]
 	off, found := d.env.SkipReason(frame, body.Values, r.wrong)

@@ -103,6 +103,8 @@ type defaults struct {
 	values map[string]model.Value
 	uses   map[string][]model.ValueUse // the values interpolated into each default, by property
 	later  map[string]later            // defaults whose value differs from resource to resource
+
+	environment *yaml.Node // the default of `environment` as it is written, or nil
 }
 
 // later is a default that is evaluated again for every resource, because it contains ${self.…} or ${each.…}, or is a

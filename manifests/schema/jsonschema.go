@@ -206,7 +206,7 @@ var kindSchemas = map[model.Kind]func() object{
 	model.Environment: func() object {
 		return object{"anyOf": list(
 			object{"type": "array", "items": object{"type": "string", "pattern": `^[^=]+=`}},
-			object{"type": "object", "propertyNames": object{"pattern": "^[^=]+$"}, "additionalProperties": object{"type": scalars}}, ref("value"))}
+			object{"type": "object", "propertyNames": object{"pattern": "^[^=]+$"}, "additionalProperties": object{"type": append(list("null"), scalars...)}}, ref("value"))}
 	},
 	model.Entries: func() object { return allOf("entries") },
 	model.Includes: func() object {
