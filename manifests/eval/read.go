@@ -4,6 +4,7 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/manifests/internal/digests"
 	"github.com/settle-cm/settle/manifests/internal/expressions"
 	"github.com/settle-cm/settle/manifests/internal/templates"
 	"github.com/settle-cm/settle/manifests/parse"
@@ -60,7 +61,25 @@ func (e *Env) Read(f Frame, p *model.Property, key, n *yaml.Node) (model.Value, 
 	}
 	r.Fills, r.Uses = g.nodes, g.found.Uses
 	v, ok := r.Read(p, expanded)
+	if ok && valid {
+		keepTemplate(&v, p.Kind, n)
+	}
 	return v, found, ok && valid
+}
+
+// keepTemplate gives an environment, or a command that is a list, the node n with its expressions as its template. An expression
+// may add or omit items, so the items alone do not show whether the manifest was edited.
+func keepTemplate(v *model.Value, kind model.Kind, n *yaml.Node) {
+	isListOfWords := kind == model.CommandLine && len(v.Items) > 0
+	if !isListOfWords && kind != model.Environment {
+		return
+	}
+	var placeholders model.Placeholders
+	if v.Placeholders != nil {
+		placeholders = *v.Placeholders
+	}
+	placeholders.Template = digests.Spell(n)
+	v.Placeholders = &placeholders
 }
 
 // Name is the name of a resource.

@@ -14,15 +14,19 @@ const maxShellWords = 12
 // does. A `read` in a loop, after a pipe, or with a redirected input processes data and does not count. Scripts that the
 // text starts are not examined.
 func CallsRead(argv []string) bool {
+	text, variants := findText(argv)
+	mayPrompt := strings.Contains(text, "read") || strings.Contains(text, "select")
+	return mayPrompt && textCallsRead(text, variants)
+}
+
+// findText returns the text that argv passes to a known shell, and the languages of that shell. The text is "" for other programs.
+func findText(argv []string) (text string, variants []syntax.LangVariant) {
 	for at := 2; at < min(len(argv), maxShellWords); at++ {
-		variants, err := languagesOf(argv[:at])
-		if err != nil {
-			continue
+		if variants, err := languagesOf(argv[:at]); err == nil {
+			return argv[at], variants
 		}
-		mayPrompt := strings.Contains(argv[at], "read") || strings.Contains(argv[at], "select")
-		return mayPrompt && textCallsRead(argv[at], variants)
 	}
-	return false
+	return "", nil
 }
 
 func textCallsRead(text string, variants []syntax.LangVariant) bool {

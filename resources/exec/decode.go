@@ -72,7 +72,7 @@ func (w *world) decode(b *model.Body) model.Spec {
 	c.checkPins(b)
 	b.Footprint.Uses = c.listUses(b)
 	if len(c.guards.Creates) > 0 {
-		b.Footprint.Creates = createdPaths{c}
+		b.Footprint.Creates, c.written = createdPaths{c}, c.listWritten(b)
 	}
 	c.warnOfMistakes(b)
 	return c
@@ -266,6 +266,7 @@ func (c *command) decodeGuardCommands(b *model.Body) {
 func (c *command) warnOfMistakes(b *model.Body) {
 	c.warnOfCommands(b)
 	c.warnOfReboot(b)
+	c.noteShebangs(b)
 	checkShell(b)
 	for _, property := range []string{"creates", "cwd", "path", "inputs", "generates"} {
 		for _, v := range b.Each(property) {

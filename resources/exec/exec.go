@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/resources/exec/internal/scripts"
 )
 
 // Run runs one process to its end. A non-zero exit is a value. The error says why
@@ -45,7 +46,10 @@ type Options struct {
 }
 
 // world is shared by all execs of a run.
-type world struct{ Options }
+type world struct {
+	Options
+	scriptHashes scripts.Hashes
+}
 
 // command is one exec as declared.
 type command struct {
@@ -53,6 +57,7 @@ type command struct {
 	argv             []string
 	arguments        []string // the end of argv, which text lacks
 	text             commandText
+	written          []string // the result of listWritten; nil without `creates`
 	shell            bool
 	base             model.Base
 	cwd              string // "": the default

@@ -66,16 +66,19 @@ func (f *fileCheck) complete(d *model.Decision) {
 	}
 }
 
-// completeSkipped adds the note on a changed variable. If the inputs have no record, as after an upgrade, it stores their
-// present attributes, so that later changes count.
+// completeSkipped adds the notes on a changed variable or script. If the inputs have no record, as after an upgrade, it stores
+// their present attributes, so that later changes count.
 func (f *fileCheck) completeSkipped(d *model.Decision) {
 	if !f.isUpToDate || f.ask.Early {
 		return
 	}
 	files := &f.now.files
 	last, isRecorded := files.readRecord(files.Sum)
-	if !isRecorded && f.ask.RemembersState && !f.ask.IsAside {
-		files.saveRecord(newRecord(files))
+	if !isRecorded {
+		last = newRecord(files)
+	}
+	if hasNewScript := f.noteEditedScripts(d, &last); (hasNewScript || !isRecorded) && canRecordNote(&f.ask) {
+		files.saveRecord(last)
 	}
 	switch note := f.command.describeChangedVariable(f.who, last.Variables); {
 	case note == "":
@@ -98,7 +101,7 @@ func (c *command) recordInputs(ctx context.Context, who account, dir string, rea
 		effect.Warnings = append(effect.Warnings, now.warnChanged(read, err)...)
 	}
 	r := newRecord(&read.files, &now.files) // the command may have made its own input executable
-	r.Variables = c.sumVariables(who)
+	r.Variables, r.Scripts = c.sumVariables(who), c.sumScripts(dir)
 	read.files.saveRecord(r)
 }
 

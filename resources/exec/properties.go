@@ -27,7 +27,9 @@ ${raw.var.x} inserts the value into shell text without quotes, for a number in a
 		More:    `settle checks the directory right before the command starts, so an earlier resource may create it. PWD is set to the path as written here.`,
 		Example: "/opt/app"},
 	{Name: "environment", Kind: model.Environment, Meaning: "environment variables for the command and its guards, in addition to settle's own; values are not expanded",
-		More:    `Write a map, or a list of KEY=VALUE. Values stay as written: 0755 and yes are text, and $PATH is not expanded (use path to change the search path). Values of names under secrets are redacted in all output.`,
+		More:    `Write a map, or a list of KEY=VALUE. Values stay as written: 0755 and yes are text, and $PATH is not expanded (use path to change the search path). Values of names under secrets are redacted in all output.
+
+It replaces the environment under defaults, and a note names the variables that this drops. To keep them, write environment: &env under defaults, and {<<: *env, NAME: VALUE} here. NAME: null drops one without the note.`,
 		Example: "{APP_ENV: production}"},
 	{Name: "path", Kind: model.PathList, Default: "PATH of environment, else settle's", Meaning: "absolute directories in which settle looks for the program, and the command's PATH",
 		More:    `It replaces PATH in environment, and applies to guards too.`,
@@ -43,7 +45,7 @@ ${raw.var.x} inserts the value into shell text without quotes, for a number in a
 
 If a command creates its paths and then fails, it runs again in the next run. settle forget accepts the paths as complete.
 
-A refresh runs the command even if all paths exist, unless on_refresh is check.`,
+A refresh runs the command even if all paths exist, unless on_refresh is check. An edit of the command does not run it, and gets a note once.`,
 		Example: "/opt/app/bin/app"},
 	{Name: "inputs", Kind: model.Lines, Meaning: "files that the command reads, as paths, directories and patterns: it runs when one of them has changed since its last success",
 		More: `The command runs when the content of a file has changed since its last success. A new execute bit and a new or retargeted symlink count too, but new times do not. It also runs when the command itself or its property environment, path, stdin, cwd or user has changed, or when a path in creates is missing. Without state it runs every time.

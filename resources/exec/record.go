@@ -12,6 +12,7 @@ type attributeRecord struct {
 	Sum        string            `json:"sum"`                  // the InputFiles.Sum that the record belongs to
 	Attributes []string          `json:"attributes,omitempty"` // the sorted keys of InputFiles.Attributes
 	Variables  map[string]string `json:"variables,omitempty"`  // for inputs: the result of sumVariables
+	Scripts    seenVersions      `json:"scripts,omitempty"`    // for inputs: the result of sumScripts, and the edits that were noted since
 	// IsIncomplete is for outputs. It is set if a later attempt exited 0 and did not restore a missing output.
 	IsIncomplete bool `json:"incomplete,omitempty"`
 }

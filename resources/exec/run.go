@@ -67,7 +67,7 @@ func (c *command) decide(ctx context.Context, ask model.Ask) (model.Decision, er
 	}
 	guards.RunGuard = func(ctx context.Context, g model.Guard) (int, error) { return c.runGuard(ctx, who, g) }
 	d, err := guards.Decide(ctx, ask)
-	d.Notes = append(d.Notes, c.noteWordsAsGuards(ask, &d, who)...)
+	d.Notes = slices.Concat(d.Notes, c.noteWordsAsGuards(ask, &d, who), c.noteSkippedDirs(&d, who, dir))
 	if err != nil {
 		return d, c.redactError(adviseShell(d.Guards, err))
 	}
@@ -76,6 +76,7 @@ func (c *command) decide(ctx context.Context, ask model.Ask) (model.Decision, er
 		d.Missing = true // so that a failed attempt marks the paths as unfinished
 	}
 	files.complete(&d)
+	c.noteEditedCommand(&ask, &d, guards.Creates)
 	switch {
 	case !d.Act:
 	case accountErr != nil:
@@ -239,6 +240,9 @@ func (c *command) Run(ctx context.Context, stage model.Stage) (model.Effect, err
 	if stage.RemembersState && len(c.inputs.patterns) > 0 {
 		c.recordInputs(ctx, who, cmd.Dir, &read, &effect)
 		outputs.record(&effect, isAsked)
+	}
+	if stage.RemembersState {
+		c.recordCreator(creates)
 	}
 	if c.log != "true" {
 		effect.Output, effect.Truncated = "", false

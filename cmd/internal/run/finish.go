@@ -92,12 +92,12 @@ func (r *run) reportFailedHook() {
 func (r *run) isComplete() bool { return r.err == nil && r.end.Cause == nil && r.end.Refused == nil }
 
 // saveAndClose saves the state after an apply, or the plan if it is complete, and then closes the state.
-func (r *run) saveAndClose() {
+func (r *run) saveAndClose(ctx context.Context) {
 	err := r.err
 	if r.Mode == mode.Apply {
 		err = r.saveState()
 	} else if r.isComplete() {
-		err = r.savePlan()
+		err = r.savePlan(ctx)
 	}
 	r.end.Unwritten = err
 	r.closeState()

@@ -113,7 +113,7 @@ func (j *Request) Run(ctx context.Context, l *scope.Project, show Progress) exit
 	rows := r.omitTail()
 	r.report(ctx)
 	r.mergePreRebootReport()
-	r.saveAndClose()
+	r.saveAndClose(ctx)
 	if j.Task != nil {
 		r.finishCall(ctx, rows)
 	}

@@ -162,7 +162,7 @@ func (r *run) sumSources(ctx context.Context) {
 
 // savePlan writes the plan that was just made. It replaces an older one whole, and
 // only the user may read it.
-func (r *run) savePlan() error {
+func (r *run) savePlan(ctx context.Context) error {
 	j, l, known := r.Request, r.l, r.state
 	if !j.savesPlan() {
 		return nil
@@ -180,6 +180,7 @@ func (r *run) savePlan() error {
 	r.bindInputs(&saved, sum)
 	if j.Out != "" || j.Terms != nil { // --confirm applies its plan at once
 		r.noteUncomparedInputs(&saved, r.inputSums)
+		r.noteUnlistedScripts(ctx, &saved)
 	}
 	saved.Removal = orderOf[j.PruneNow]
 	saved.Version, saved.Created, saved.Sources = l.Report.Version, l.Report.Started, r.sources

@@ -1,0 +1,111 @@
+// Package scripts finds the script files that a command line starts, and hashes them. Package exec calls it for its notes on
+// a script that `inputs` does not list. Start at ListCandidates.
+package scripts
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"os"
+	"path"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/settle-cm/settle/providers/shell"
+)
+
+// shells and interpreters take a script as their first argument that is no option.
+var (
+	shells       = []string{"sh", "ash", "bash", "dash", "ksh", "zsh"}
+	interpreters = []string{"node", "perl", "php", "python", "ruby"}
+)
+
+// wrappers start the command that follows their options.
+var wrappers = []string{"env", "exec", "nice", "nohup", "sudo", "time", "timeout"}
+
+// ListCandidates returns the words of argv that may be the path of a script that it starts: a program with a slash, or the
+// file that an interpreter gets. It also searches the text of a shell. It reads no file, so a result may be a binary.
+func ListCandidates(argv []string) (paths []string) {
+	argv = skipWrappers(argv)
+	if len(argv) == 0 {
+		return nil
+	}
+	if strings.Contains(argv[0], "/") {
+		paths = append(paths, argv[0])
+	}
+	switch program := NameProgram(argv[0]); {
+	case slices.Contains(interpreters, program):
+		return append(paths, findOperand(argv[1:], "cemp")...)
+	case slices.Contains(shells, program):
+		for _, call := range shell.ListCalls(argv) {
+			paths = append(paths, ListCandidates(call)...)
+		}
+		return append(paths, findOperand(argv[1:], "cs")...)
+	}
+	return paths
+}
+
+// skipWrappers returns argv without leading programs such as env, and without their options, assignments and numbers.
+func skipWrappers(argv []string) []string {
+	for len(argv) > 0 && slices.Contains(wrappers, strings.TrimPrefix(argv[0], "/usr/bin/")) {
+		argv = argv[1:]
+		for len(argv) > 0 && (strings.IndexAny(argv[0], "-0123456789") == 0 || strings.Contains(argv[0], "=")) {
+			argv = argv[1:]
+		}
+	}
+	return argv
+}
+
+// findOperand returns the first argument of an interpreter that is no option, or nil. inline has the letters of the options with
+// which the interpreter reads no script file, such as the c of sh -c.
+func findOperand(args []string, inline string) []string {
+	for i := 0; i < len(args); i++ {
+		switch word := args[i]; {
+		case word == "", word == "-":
+			return nil
+		case word[0] != '-':
+			return []string{word}
+		case word[1] == '-': // a long option
+		case strings.ContainsAny(word, inline):
+			return nil
+		case strings.HasSuffix(word, "o"): // as in -euo pipefail
+			i++
+		}
+	}
+	return nil
+}
+
+// NameProgram returns the name of a program without its directory and its version: python for /usr/bin/python3.12.
+func NameProgram(word string) string { return strings.TrimRight(path.Base(word), "0123456789.") }
+
+// maxSize is the size in bytes above which a file does not count as a script.
+const maxSize = 1 << 20
+
+// Hashes hashes scripts. It reads a script once while its size and time stay the same, because a loop gives one script to many
+// commands. The zero value is ready, and safe for concurrent use.
+type Hashes struct{ known sync.Map }
+
+type stamp struct {
+	path           string
+	size, modified int64
+}
+
+// Of returns the SHA-256 of a file, or "" if the file is unreadable, binary or too large for a script.
+func (h *Hashes) Of(file string) string {
+	info, err := os.Stat(file)
+	if err != nil || !info.Mode().IsRegular() || info.Size() > maxSize {
+		return ""
+	}
+	key := stamp{file, info.Size(), info.ModTime().UnixNano()}
+	if known, ok := h.known.Load(key); ok {
+		hash, _ := known.(string)
+		return hash
+	}
+	hash := ""
+	if content, err := os.ReadFile(file); err == nil && !bytes.Contains(content, []byte{0}) {
+		sum := sha256.Sum256(content)
+		hash = string(sum[:])
+	}
+	h.known.Store(key, hash)
+	return hash
+}

@@ -1,0 +1,91 @@
+package exec
+
+import (
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/resources/exec/internal/scripts"
+)
+
+// textOptions has the option after which an interpreter other than a shell takes its program as an argument.
+var textOptions = map[string]string{"python": "-c", "node": "-e", "perl": "-e", "ruby": "-e"}
+
+// noteShebangs adds a note for each shell text whose first line is a #! line for another interpreter than the one that runs it.
+// just follows that line, but a shell takes it for a comment.
+func (c *command) noteShebangs(b *model.Body) {
+	if !c.shell {
+		return
+	}
+	for _, property := range []string{"command", "onlyif", "unless", "undo"} {
+		for _, v := range b.Each(property) {
+			named := parseShebang(v.Text)
+			if named == nil || isRunBy(named, b.Texts("shell")) {
+				continue
+			}
+			runner := "/bin/sh"
+			if b.Has("shell") {
+				runner = "the program under shell"
+			}
+			message := fmt.Sprintf("the #! line has no effect: %s runs the text, not %s", runner, findInterpreter(named))
+			if c.sensitive { // the rest of the line is part of the command
+				named = []string{findInterpreter(named)}
+			}
+			b.WarnAt(v.Pos, property, message, suggestShell(named)+", or delete that line")
+			b.Warnings[len(b.Warnings)-1].Note = true
+		}
+	}
+}
+
+// parseShebang returns the words of a text's #! line. It returns nil if the text has no such line, or if the line has a value.
+func parseShebang(text string) []string {
+	line, isShebang := strings.CutPrefix(strings.TrimSpace(text), "#!")
+	if !isShebang {
+		return nil
+	}
+	line, _, _ = strings.Cut(line, "\n")
+	words := slices.DeleteFunc(strings.Fields(line), func(word string) bool { return word == "-S" }) // env -S only splits the line
+	if len(words) == 0 || strings.Contains(line, model.PlaceholderByte) {
+		return nil
+	}
+	return words
+}
+
+// findInterpreter returns the name of the program that the words of a #! line start.
+func findInterpreter(words []string) string {
+	if path.Base(words[0]) == "env" {
+		isProgram := func(word string) bool { return !strings.HasPrefix(word, "-") && !strings.Contains(word, "=") }
+		if at := slices.IndexFunc(words[1:], isProgram); at >= 0 {
+			return path.Base(words[at+1])
+		}
+	}
+	return path.Base(words[0])
+}
+
+// isRunBy reports whether the words of the property `shell` start the interpreter of a #! line, possibly through a wrapper. Every
+// known shell counts as sh.
+func isRunBy(shebang, shell []string) bool {
+	named := scripts.NameProgram(findInterpreter(shebang))
+	if len(shell) == 0 {
+		return named == "sh"
+	}
+	return slices.ContainsFunc(shell, func(word string) bool {
+		program := scripts.NameProgram(word)
+		return program == named || named == "sh" && slices.Contains(knownShells, program)
+	})
+}
+
+// suggestShell returns how to run a text with the interpreter of a #! line.
+func suggestShell(shebang []string) string {
+	program := scripts.NameProgram(findInterpreter(shebang))
+	option := textOptions[program]
+	if slices.Contains(knownShells, program) {
+		option = "-c"
+	}
+	if option == "" {
+		return "move the text into a script file"
+	}
+	return "set shell: [" + strings.Join(shebang, ", ") + ", " + option + "]"
+}

@@ -1,0 +1,16 @@
+edition: 3
+defaults:
+  exec: {provider: shell}
+resources:
+  - exec:
+      - bash: {command: "#!/usr/bin/env bash\ntrue"}
+      - options: {command: "#!/usr/bin/env -S bash -eu\ntrue"}
+      - python: {command: "#!/usr/bin/python3\nprint(1)", shell: [bash, -c]}
+      - unknown: {command: "#!/usr/bin/awk -f\nBEGIN {}"}
+      - guard: {command: "true", unless: "#!/bin/zsh\ntrue"}
+      - hidden: {command: "#!/usr/bin/env -S TOKEN=x bash\ntrue", sensitive: true}
+      - sh: {command: "#!/bin/sh\ntrue"}
+      - sh-in-bash: {command: "#!/bin/sh\ntrue", shell: [bash, -c]}
+      - advised: {command: "#!/usr/bin/env bash\ntrue", shell: [/usr/bin/env, bash, -c]}
+      - other-version: {command: "#!/usr/bin/python3\nprint(1)", shell: [python3.12, -c]}
+      - later-line: {command: "cat >x <<E\n#!/bin/bash\nE"}
