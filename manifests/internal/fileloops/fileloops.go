@@ -5,6 +5,7 @@
 package fileloops
 
 import (
+	"maps"
 	"path/filepath"
 	"slices"
 
@@ -92,10 +93,11 @@ func (l *Loop) findMissed(resources []model.Resource) (missed []model.MissedOutp
 // listDependencies returns the id of a resource of the loop, and the indexes of the resources on which the loop depends, also
 // indirectly. If the loop has no items, its references stand for its dependencies.
 func (l *Loop) listDependencies(resources []model.Resource) (item string, dependencies []int) {
+	var queue []int
 	isListed := map[int]bool{}
 	add := func(n int) {
 		if !isListed[n] {
-			isListed[n], dependencies = true, append(dependencies, n)
+			isListed[n], queue = true, append(queue, n)
 		}
 	}
 	isEmpty := true
@@ -114,13 +116,14 @@ func (l *Loop) listDependencies(resources []model.Resource) (item string, depend
 			add(n)
 		}
 	}
-	for i := 0; i < len(dependencies); i++ {
-		for _, e := range resources[dependencies[i]].Upstream {
+	for len(queue) > 0 {
+		next := &resources[queue[0]]
+		queue = queue[1:]
+		for _, e := range next.Upstream {
 			add(e.On)
 		}
 	}
-	slices.Sort(dependencies)
-	return item, dependencies
+	return item, slices.Sorted(maps.Keys(isListed))
 }
 
 func (l *Loop) refersTo(r *model.Resource) bool {
