@@ -35,6 +35,7 @@ type Check struct {
 	Sum string
 
 	Digests CheckDigests
+	Written Digest // as in Resource
 
 	Instance string // id of the instance whose type declares the check; "" if the manifest declares it
 	// IsParallel is set if that type has `parallel_checks: true`. No digest covers it, so setting the key edits no check.

@@ -31,6 +31,7 @@ type Footprint struct {
 
 	IsConcurrent   bool // the resource is a command with `concurrent: true`
 	IsRefreshOnly  bool // the resource is a command with `refreshonly: true`
+	HasUndoCommand bool // the resource is a command whose `undo` is a command too
 	TakesArguments bool // the resource is a command with `arguments`
 	MayBeEmpty     bool // a pattern of the group may stand for a loop without items
 	// Steps is nil unless the resource is a group with `steps`.

@@ -23,7 +23,11 @@ func (d *defaults) over(others *defaults) *defaults {
 	if d == nil {
 		return others
 	}
-	sum := &defaults{maps.Clone(others.values), maps.Clone(others.uses), maps.Clone(others.later), cmp.Or(d.environment, others.environment)}
+	sum := &defaults{
+		values: maps.Clone(others.values), uses: maps.Clone(others.uses), later: maps.Clone(others.later),
+		environment: cmp.Or(d.environment, others.environment), written: maps.Clone(others.written),
+	}
+	maps.Copy(sum.written, d.written)
 	for _, word := range slices.Concat(slices.Collect(maps.Keys(d.values)), slices.Collect(maps.Keys(d.later))) {
 		delete(sum.values, word)
 		delete(sum.uses, word)
@@ -71,7 +75,7 @@ func (d *decoder) readDefaults(f file, v *schema.Vocabulary, n *yaml.Node, outer
 		d.refuse(frame.Subject, f.Pos(n), nil, "want a map of properties, got "+parse.Describe(n), "")
 		return nil
 	}
-	defs := &defaults{values: map[string]model.Value{}}
+	defs := &defaults{values: map[string]model.Value{}, written: map[string]*yaml.Node{}}
 	mayWait := d.env.HasOwnFacts()
 	for key, under := range parse.Pairs(n) {
 		p := v.ByName[key.Value]
@@ -79,6 +83,7 @@ func (d *decoder) readDefaults(f file, v *schema.Vocabulary, n *yaml.Node, outer
 			under = d.replaceEnvironment(frame.In(p.Name), p, under, outer)
 			defs.environment = under
 		}
+		defs.written[key.Value] = under
 		switch {
 		case p == nil:
 			d.refuseProperty(frame, v, key)

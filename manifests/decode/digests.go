@@ -3,6 +3,10 @@ package decode
 import (
 	"maps"
 
+	"gopkg.in/yaml.v3"
+
+	"github.com/settle-cm/settle/manifests/eval"
+	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -33,4 +37,30 @@ func (s Stages) Digest(c *Declaration) model.Digest {
 		values[c.Values[i].Name] = c.Values[i].Value
 	}
 	return s.d.digestProperties(c.Ref, c.Off, values)
+}
+
+// digestWritten returns model.Resource.Written for the declaration in d.body. properties and defs may be nil.
+func (d *decoder) digestWritten(frame eval.Frame, properties *yaml.Node, defs *defaults) model.Digest {
+	if !d.DigestsWritten {
+		return model.Digest{}
+	}
+	written := map[string]*yaml.Node{}
+	if defs != nil {
+		maps.Copy(written, defs.written)
+	}
+	if properties != nil {
+		for key, under := range parse.Pairs(properties) {
+			written[key.Value] = under
+		}
+	}
+	for _, key := range []string{"description", "tags", "interactive", "concurrent"} { // they do not change what is deployed
+		delete(written, key)
+	}
+	templatePaths := map[string]string{}
+	for _, key := range []string{"template", "jinja"} {
+		if n := written[key]; n != nil && !eval.HasExpression(n) {
+			templatePaths[key] = parse.Target(n).Value
+		}
+	}
+	return d.env.DigestWritten(frame, written, templatePaths, d.Secrets)
 }

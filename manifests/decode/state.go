@@ -20,6 +20,8 @@ type Options struct {
 	KeepBodies  bool     // fill Entries.Bodies, for rendering the manifest
 	ListsPlaces bool     // fill Entries.Places
 
+	DigestsWritten bool // fill model.Resource.Written and model.Check.Written
+
 	DecodeFact func(*model.Body) model.Spec // may be nil
 }
 
@@ -78,6 +80,7 @@ type resource struct {
 	variables []Variable // the properties passed to a role or script type
 	settings  []string   // see model.Resource.Settings
 	digest    model.Digest
+	written   model.Digest // see model.Resource.Written
 	task      task
 	waiting
 }
@@ -104,7 +107,8 @@ type defaults struct {
 	uses   map[string][]model.ValueUse // the values interpolated into each default, by property
 	later  map[string]later            // defaults whose value differs from resource to resource
 
-	environment *yaml.Node // the default of `environment` as it is written, or nil
+	environment *yaml.Node            // the default of `environment` as it is written, or nil
+	written     map[string]*yaml.Node // the unevaluated defaults, by property
 }
 
 // later is a default that is evaluated again for every resource, because it contains ${self.…} or ${each.…}, or is a
