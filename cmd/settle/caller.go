@@ -69,8 +69,12 @@ func (localUser) listHostFlags() []string {
 	return nil
 }
 
-func (u localUser) confirm(*model.Report) bool {
-	return u.app.err.AskToApply(context.Background(), u.app.in, "apply this plan?")
+func (u localUser) confirm(plan *model.Report) bool {
+	question := "apply this plan?"
+	if plan.Undo != nil && len(plan.Resources) == 0 {
+		question = "mark run " + plan.Undo.Run + " as undone, so that the next settle undo takes the run before it?"
+	}
+	return u.app.err.AskToApply(context.Background(), u.app.in, question)
 }
 
 func (u localUser) reportFailedPlan() {

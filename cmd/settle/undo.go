@@ -46,7 +46,7 @@ type undoCommand struct {
 func (*undoCommand) Help() string {
 	return `Rolls back the newest run that has changed something and is not undone yet. Repeat it to roll back the run before. It shows its plan and asks for confirmation. It needs only the name of the manifest, so it works when that file is broken.
 
-Runs are recorded with edition: 3, or with undo: manual in the manifest. Afterwards, the undone changes are held: apply skips them until you correct the manifest. apply --again would repeat them. An edit of a held command line or of a related file counts as the correction, so roll back a release with --sticky, and apply its fix with --again.
+Runs are recorded with edition: 3, or with undo: manual in the manifest. Afterwards, the undone changes are held: apply skips them until you correct the manifest. apply --again would repeat them. An edit of a held command line or of a related file counts as the correction. With hold: release in the manifest, or with --sticky, no edit does: apply the fix with --again, or raise again in the manifest.
 
 Examples:
 
@@ -56,7 +56,7 @@ Examples:
     settle undo --only file#/etc/motd     one resource, with the refreshes that follow
     settle undo --yes                     without a terminal
 
-Exits 1 when a step fails, or when a change remains that --force would roll back.`
+Exits 1 when a step fails, or when a change remains that --force would roll back. With hold: release, it skips the runs that only built or tested, and also exits 1 if it restores nothing, or ends on a release that has not passed its checks.`
 }
 
 // Validate rejects invalid flag combinations. It is called by kong.

@@ -209,6 +209,7 @@ func (r *run) walkPasses(ctx context.Context) {
 		if r.isInTurn {
 			r.turns.Reselect(whole)
 		}
+		r.supervisor.ReviewWithFacts(ctx)
 	}
 }
 

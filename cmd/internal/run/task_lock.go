@@ -137,6 +137,9 @@ func (r *run) omitTail() (all []model.ResourceReport) {
 		if !r.turns.IsInTail(all[n].ID) || r.turns.HasActed(all[n].ID) {
 			report.Resources, report.Times = append(report.Resources, all[n]), append(report.Times, times[n])
 		}
+		if r.turns.IsInTail(all[n].ID) && !r.l.Manifest.Resources[n].Footprint.IsGroup {
+			report.ThenStarted = append(report.ThenStarted, all[n].ID)
+		}
 	}
 	return all
 }

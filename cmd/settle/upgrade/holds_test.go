@@ -38,3 +38,20 @@ func TestTwoHoldsStayWhenTheLibraryChanges(t *testing.T) {
 		s.wantOutput(listFaults, "run:held:\n")
 	})
 }
+
+func TestAHoldStaysWhenTheReleaseRuleIsAdded(t *testing.T) {
+	eachReleaseWithTasks(t, func(s site) {
+		s.run(0, "for file in tasks/release.yaml pipeline/held.yaml; do echo 'hold: release' >>$file; done")
+		for _, call := range []string{"settle task -f tasks/release.yaml deploy --var version=2", "settle apply pipeline/held.yaml"} {
+			for range 2 { // the first call records the release
+				if out := s.run(1, call); !strings.Contains(out, "held: exec#") || strings.Contains(out, "ends, because") {
+					s.Errorf("the release is not held:\n%s", out)
+				}
+			}
+		}
+		s.run(0, "settle task -f tasks/release.yaml deploy --var version=3")
+		s.wantOutput("cat tasks-release.log", "1\n2\n3\n")
+		s.run(0, "echo 'good again' >pipeline/source && settle apply pipeline/held.yaml")
+		s.wantOutput("cat pipeline/live", "good again\n")
+	})
+}

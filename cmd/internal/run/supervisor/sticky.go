@@ -90,14 +90,14 @@ func (s *Supervisor) finishRetries(ctx context.Context, failures undo.Holds) err
 		if s.keep(h) == nil {
 			s.reportEnd(h)
 		} else {
-			s.run.Alert(describeStickyHold(h))
+			s.run.Alert(s.describeStickyHold(h))
 		}
 	}
 	return s.saveHolds(ctx, failures)
 }
 
-func describeStickyHold(h *holdState) (message, suggestion string) {
-	return "the changes of run " + h.found.Run + " are still held", health.StickyHoldAdvice
+func (s *Supervisor) describeStickyHold(h *holdState) (message, suggestion string) {
+	return "the changes of run " + h.found.Run + " are still held", health.AdviseOnHold(new(h.found.Describe(h.found.ListHeld())), s.run.IsTask)
 }
 
 // saveAgain stores the manifest's `again` for a later `settle undo --sticky`. It is called before the first change, because a

@@ -29,9 +29,13 @@
 //	In which order are objects restored and refreshed?    sequence.go
 //	What does a hold contain?                             hold.go
 //	When does a hold end?                                 lift.go
+//	When does it end under `hold: release`?               release_rule.go
+//	What is a release?                                    release.go
+//	Which release is held although its hold has ended?    rolled_back.go
+//	What if a command ran several times in one record?    executions.go
 //	What does a hold store about the manifest?            digests.go
 //	What counts as an edit of the manifest?               edits.go
-//	Which run does `settle undo` roll back next?          next.go
+//	Which run does `settle undo` roll back next?          next.go, skipping.go
 //	How are secrets hidden in a later rollback?           secrets.go
 //	Which records are deleted when the disk is full?      space.go
 //	What is the file format of a record?                  entry.go

@@ -1,0 +1,45 @@
+package supervisor
+
+import (
+	"errors"
+	"slices"
+
+	"github.com/settle-cm/settle/cmd/internal/run/undo"
+	"github.com/settle-cm/settle/model"
+)
+
+// chooseOpen returns the unverified undo record that this run continues, or nil. A run can continue only one record, so it
+// closes the others, unless it leaves them alone.
+func (s *Supervisor) chooseOpen(records undo.Store) (chosen *undo.Record, err error) {
+	for _, open := range records.ListOpen() {
+		if s.leavesAlone(open) {
+			continue
+		}
+		if chosen == nil || !chosen.AwaitsVerification() && open.AwaitsVerification() {
+			chosen, open = open, chosen
+		}
+		err = errors.Join(err, records.Close(open))
+	}
+	return chosen, err
+}
+
+// leavesAlone reports whether this run is a task that can neither repeat, pin nor verify the changes of an open record.
+func (s *Supervisor) leavesAlone(open *undo.Record) bool {
+	touches := func(r model.Resource) bool {
+		isHarmless := r.Footprint.SkipsUndo || r.Footprint.IsGroup || r.Spec.About().Check
+		return len(r.Pins) > 0 || open.Involves(r.ID()) && !isHarmless || open.Refreshes(r.ID()) && r.Footprint.Refresh != nil
+	}
+	verifies := func(c model.Check) bool {
+		return !s.run.LeavesOut(&c) && open.Concerns(undo.Order{Only: c.ListUndone(), IsAutomatic: true})
+	}
+	return s.run.IsTask && open.AwaitsVerification() && !slices.ContainsFunc(s.run.Project.Manifest.Resources, touches) &&
+		!slices.ContainsFunc(s.run.Project.Whole.Checks, verifies)
+}
+
+// isAside reports whether this run is a task that can change nothing that a rollback would restore, such as a test.
+func (s *Supervisor) isAside() bool {
+	mayBeRestored := func(r model.Resource) bool {
+		return r.Type != "exec" && r.Type != model.FactType || hasUndoCommand(r) || r.Footprint.Refresh != nil
+	}
+	return s.run.IsTask && !slices.ContainsFunc(s.run.Project.Manifest.Resources, mayBeRestored)
+}

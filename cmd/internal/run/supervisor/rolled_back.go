@@ -1,0 +1,109 @@
+package supervisor
+
+import (
+	"context"
+	"slices"
+
+	"github.com/settle-cm/settle/cmd/internal/run/undo"
+	"github.com/settle-cm/settle/model"
+)
+
+// A rolled-back release is held whenever it is checked out, even if its stored hold has ended. Such a "revived" hold lasts for
+// one run, and is not stored. See undo.RolledBack.
+
+// rolledBack is the list of rolled-back releases, and this run's findings about them.
+type rolledBack struct {
+	all        undo.RolledBack
+	checkedOut []*undo.Hold // the members of all whose release this run would build or deploy
+	retried    []*undo.Hold // the members of checkedOut that this run may deploy again
+}
+
+// findCheckedOut reads the rolled-back releases, and finds those that are checked out.
+func (s *Supervisor) findCheckedOut(ctx context.Context) {
+	s.rolledBack.all = undo.DecodeRolledBack(s.run.State().ReadRolledBack())
+	for _, old := range slices.Backward(s.rolledBack.all) {
+		if !slices.ContainsFunc(s.run.Project.Manifest.Resources, func(r model.Resource) bool { return old.Uses(r.ID()) }) {
+			continue
+		}
+		adopted := old.Clone()
+		adopted.AdoptRule(s.run.Project.Whole.Hold, nil)
+		s.useCheckout(ctx, func(c *undo.Checkout) {
+			if adopted.IsCheckedOut(c, s.isSelected) {
+				s.rolledBack.checkedOut = append(s.rolledBack.checkedOut, old)
+			}
+		})
+	}
+}
+
+// reviveHolds adds a hold for each rolled-back release that is checked out, unless a stored hold blocks it already, or this
+// run may deploy it again.
+func (s *Supervisor) reviveHolds(ctx context.Context) {
+	for _, old := range s.rolledBack.checkedOut {
+		if !slices.ContainsFunc(old.ListChanged(), s.isSelected) || !s.run.Again && s.isHeldAlready(old) {
+			continue
+		}
+		found := old.Revive(s.run.State().ReadAgain())
+		found.AdoptRule(s.run.Project.Whole.Hold, s.run.State().ReadAgain())
+		if s.run.Again || found.IsRetriedBy(s.run.Project.Whole) {
+			s.rolledBack.retried = append(s.rolledBack.retried, old)
+			continue
+		}
+		h := newHoldState(found)
+		if h.isInForce = true; !found.IsSticky {
+			h = s.review(ctx, found, nil)
+		}
+		if !h.isInForce {
+			s.rolledBack.retried = append(s.rolledBack.retried, old)
+			continue
+		}
+		if !found.EndsByRelease() { // the review drops a command that is idle now, but its build may yet make it due
+			h.stored.Changes = found.Changes
+		}
+		h.isRevived = true
+		s.holds = append(s.holds, h)
+	}
+}
+
+// isHeldAlready reports whether a hold that is in force blocks every command of old. If old has no command, it has to block
+// every resource.
+func (s *Supervisor) isHeldAlready(old *undo.Hold) bool {
+	return slices.ContainsFunc(s.holds, func(h *holdState) bool {
+		return h.isInForce && !slices.ContainsFunc(old.ListDeployed(), func(id string) bool { return !h.stored.HasChange(id) })
+	})
+}
+
+// saveRolledBack forgets the releases that this run may deploy again, and adds the digests of rewritten inputs to the other
+// releases that are checked out.
+func (s *Supervisor) saveRolledBack(ctx context.Context) error {
+	list := &s.rolledBack
+	if s.run.Journal == nil || s.run.Report().Undo != nil || len(list.checkedOut) == 0 { // a rollback has saved the list
+		return nil
+	}
+	list.all = slices.DeleteFunc(list.all, func(old *undo.Hold) bool { return slices.Contains(list.retried, old) })
+	now := s.hashInputs(ctx)
+	for _, old := range list.checkedOut {
+		old.KeepRelease(now)
+	}
+	return s.run.Journal.SaveRolledBack(list.all.Encode())
+}
+
+// forgetSuperseded forgets the rolled-back releases of the commands that this run has applied successfully. It does nothing
+// under `hold: release`. Without that key, a team may revert a release, repair the database, and land the same code again.
+func (s *Supervisor) forgetSuperseded(ctx context.Context) error {
+	report := s.run.Report()
+	hasFailed := ctx.Err() != nil || report.Undo != nil || report.CountFailedChecks() > 0
+	if s.run.Journal == nil || hasFailed || s.run.Project.Whole.Hold == model.HoldRelease {
+		return nil
+	}
+	isUnapplied := func(id string) bool {
+		o := s.run.FindResult(id)
+		return o == nil || !s.isSelected(id) || o.Status != model.Changed && o.Status != model.Stable
+	}
+	kept := slices.DeleteFunc(slices.Clone(s.rolledBack.all), func(old *undo.Hold) bool {
+		return !slices.ContainsFunc(old.ListChanged(), isUnapplied)
+	})
+	if len(kept) == len(s.rolledBack.all) {
+		return nil
+	}
+	return s.run.Journal.SaveRolledBack(kept.Encode())
+}

@@ -1,0 +1,58 @@
+package run
+
+import (
+	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/health"
+	"github.com/settle-cm/settle/cmd/internal/mode"
+	"github.com/settle-cm/settle/cmd/internal/run/undo"
+	"github.com/settle-cm/settle/model"
+)
+
+// This file has the notes and errors of settle undo that say which release is live afterwards.
+
+// noteChosenRun says why settle undo rolls back an older run than the newest.
+func (r *run) noteChosenRun(record *undo.Record, q *UndoRequest) {
+	if skipped := record.ListSkipped(); len(skipped) > 0 {
+		r.scope.Note("this undo skips run "+model.ListPaths(skipped)+", which has nothing to restore", "")
+	}
+	if newer := record.UndoneBefore(); newer != "" && !q.IsAutomatic {
+		r.scope.Alert("settle has already rolled back the newer run "+newer+", so this undo goes back one more run", "")
+	}
+}
+
+// reportUnverifiedRelease reports that a finished settle undo may not have ended on a release that has passed its health
+// checks. Under `hold: release`, that fails the undo. isEmpty is set if the undo has restored nothing.
+func (r *run) reportUnverifiedRelease(record *undo.Record, isEmpty bool) {
+	if r.Mode == mode.Plan || r.end.Refused != nil {
+		return
+	}
+	partly, failed := record.ListPartlyUndone(), record.ListFailedBefore()
+	const isPartial = " has run more often than its undo, so a release that has passed no check may be live"
+	switch {
+	case !record.FollowsReleaseRule() && partly != nil:
+		r.scope.Alert(model.ListPaths(partly)+isPartial, "if its undo command goes back one release, run that command again yourself")
+	case !record.FollowsReleaseRule():
+	case isEmpty:
+		r.end.Refused = exit.Refuse(exit.Failed, "nothing of run %s was rolled back", record.Run())
+	case partly != nil:
+		r.end.Refused = exit.Refuse(exit.Failed, "%s%s; another settle undo goes back one more release", model.ListPaths(partly), isPartial)
+	case failed != nil:
+		r.end.Refused = exit.Refuse(exit.Failed, "run %s is rolled back, but %s did not pass before that run either", record.Run(), model.ListPaths(failed))
+	}
+}
+
+// suggestSticky adds a note if the rollback creates a hold that any related edit can end. It names `hold: release` for a
+// command, and otherwise --sticky.
+func (r *run) suggestSticky(record *undo.Record, undone undo.Result) {
+	const risk = "an edit of a held or connected resource ends the hold, even if it is not the fix"
+	switch {
+	case undone.Report.IsSticky:
+	case r.Mode == mode.Plan && len(undone.Steps) > 0:
+		r.scope.Note(risk, "undo with --sticky to prevent that")
+	case record.HasHoldKey():
+	case record.HasOwnCommand(undone.Report.Held):
+		r.scope.Note(risk, health.ReleaseRuleAdvice)
+	case len(undone.Report.Held) > 0:
+		r.scope.Note(risk, "next time, give --sticky to prevent that; another undo now would roll back more")
+	}
+}
