@@ -31,7 +31,7 @@ resources:
           description: Run scripts of testdata/script, as in settle task script -- ssh_undo
           command: |
             (($#)) || { echo 'name a script after --' >&2; exit 1; }
-            for name in "$@"; do ls "testdata/script/$name.txtar"; done
+            for name in "$@"; do ls "testdata/script/$name.txtar" >/dev/null; done
             IFS='|'
             SETTLE_LONG_TESTS=1 go test -vet=off ./cmd/settle/scripts -run "Scripts/^($*)\$"
           arguments: []

@@ -22,7 +22,7 @@ var clearFields = map[string][]string{
 		"Report.Schema", "Report.Version", "Report.Mode", "ResourceReport.Action", "ResourceReport.Signal",
 		"Verb.Future", "Verb.Past", "Presentation.Expects", "GuardResult.Property", "Cause.Kind", "Cause.Property",
 		"Object.Kind", "Problem.Property", "CheckReport.Status", "CheckReport.Before", "CheckReport.AfterUndo", "AccessRow.Result",
-		"Opening.Result",
+		"Opening.Result", "HoldTerms.Rule",
 	},
 	"it is the name of a property or a variable": {"Given.Name", "Brief.Defaults", "Problem.Variable"},
 	"it is the id of a run": {
@@ -33,7 +33,7 @@ var clearFields = map[string][]string{
 		"Declaration.Instances", "RoleInstance.ID", "ResourceReport.RefreshedBy", "ResourceReport.RootCause", "Problem.ID",
 		"LeftBehind.ID", "CheckReport.ID", "Stayed.ID", "UndoReport.Worse", "UndoReport.Secrets", "Held.Resources",
 		"Report.Withheld", "UndoReport.Broken", "Held.Worse", "UndoReport.Readmitted", "UndoReport.Outside", "UndoReport.Held",
-		"SingleHold.Resources", "SingleHold.Worse",
+		"SingleHold.Resources", "SingleHold.Worse", "Report.ThenStarted",
 	},
 	"it says where the manifest, the host or the state is": {
 		"Report.Manifest", "Report.Name", "Report.Host", "Pos.File", "State.Dir", "Backup.Dir", "Backup.RestoreFlags",

@@ -25,6 +25,9 @@ settle() {
 // remark matches a note, a warning or a line of the log.
 var remark = regexp.MustCompile(`(?im)^(note|warn|info|erro).*`)
 
+// endOfHold matches the note that reports the fix of a rolled-back release, which a page shows on purpose.
+var endOfHold = regexp.MustCompile(`(?m)^note: the hold of run \S+ ends.*`)
+
 func TestProvisionExamplePrintsNoNote(t *testing.T) {
 	t.Parallel()
 	out := runUnprivileged(t, planningSettle+"cd manifests/examples/provision; rm -rf work; settle plan --ask-helpers; settle apply; settle apply")
@@ -43,7 +46,7 @@ func TestFirstExamplesPrintNoNote(t *testing.T) {
 				t.Skip("no python3 in /usr/bin")
 			}
 			out := runUnprivileged(t, planningSettle+scriptOfPage(t, text))
-			if found := remark.FindAllString(out, -1); found != nil {
+			if found := remark.FindAllString(endOfHold.ReplaceAllString(out, ""), -1); found != nil {
 				t.Errorf("the page prints:\n%s", strings.Join(found, "\n"))
 			}
 			if applies := strings.Count(out, " unchanged in "); applies < wantApplies {
