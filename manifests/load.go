@@ -336,7 +336,7 @@ func loadRound(src Source, types schema.Types, keepBodies bool, rounds *outputs.
 	l.env.WarnUnnamed()
 	l.refuseLockedName()
 	opts := decode.Options{Types: types, CleanEnv: m.CleanEnv, Secrets: m.Secrets, KeepBodies: keepBodies, ListsPlaces: src.ListsPlaces, DecodeFact: src.DecodeFact}
-	opts.DigestsWritten = m.Hold == model.HoldRelease
+	opts.DigestsUnevaluated = m.Hold == model.HoldRelease
 	l.warnAboutEmpty(sections)
 	l.entries = l.decodeAll(sections, opts, rounds)
 	m.Settings, m.Refreshed = l.env.Settings(), l.entries.Refreshed

@@ -34,8 +34,8 @@ type Check struct {
 	// on an unread fact.
 	Sum string
 
-	Digests CheckDigests
-	Written Digest // as in Resource
+	Digests     CheckDigests
+	Unevaluated Digest // as in Resource
 
 	Instance string // id of the instance whose type declares the check; "" if the manifest declares it
 	// IsParallel is set if that type has `parallel_checks: true`. No digest covers it, so setting the key edits no check.

@@ -98,7 +98,7 @@ func (d *decoder) decodeCheck(frame eval.Frame, item outline.Item, r *resource, 
 		return
 	}
 	c := newCheck(frame.ID, body)
-	c.Text, c.Written = digests.Spell(item.Properties), d.digestWritten(frame, item.Properties, nil)
+	c.Text, c.Unevaluated = digests.Spell(item.Properties), d.digestUnevaluated(frame, item.Properties, nil)
 	if awaited := slices.Concat(r.deciding, r.found.ListUnreadFacts()); len(awaited) > 0 {
 		d.env.WantFacts(awaited)
 		d.env.MissingVariables().AddCheck(c.ID, awaited)

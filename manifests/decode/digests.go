@@ -39,9 +39,9 @@ func (s Stages) Digest(c *Declaration) model.Digest {
 	return s.d.digestProperties(c.Ref, c.Off, values)
 }
 
-// digestWritten returns model.Resource.Written for the declaration in d.body. properties and defs may be nil.
-func (d *decoder) digestWritten(frame eval.Frame, properties *yaml.Node, defs *defaults) model.Digest {
-	if !d.DigestsWritten {
+// digestUnevaluated returns model.Resource.Unevaluated for the declaration in d.body. properties and defs may be nil.
+func (d *decoder) digestUnevaluated(frame eval.Frame, properties *yaml.Node, defs *defaults) model.Digest {
+	if !d.DigestsUnevaluated {
 		return model.Digest{}
 	}
 	written := map[string]*yaml.Node{}
@@ -58,9 +58,9 @@ func (d *decoder) digestWritten(frame eval.Frame, properties *yaml.Node, defs *d
 	}
 	templatePaths := map[string]string{}
 	for _, key := range []string{"template", "jinja"} {
-		if n := written[key]; n != nil && !eval.HasExpression(n) {
-			templatePaths[key] = parse.Target(n).Value
+		if n := written[key]; n != nil && parse.Target(n).Kind == yaml.ScalarNode {
+			templatePaths[key] = d.nameAsFarAsKnown(frame.In(key), parse.Target(n)).Text
 		}
 	}
-	return d.env.DigestWritten(frame, written, templatePaths, d.Secrets)
+	return d.env.DigestUnevaluated(frame, written, templatePaths, d.Secrets)
 }

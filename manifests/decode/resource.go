@@ -37,7 +37,7 @@ func (d *decoder) decodeResource(f file, item outline.Item, r resource, defs *de
 	since, unread := d.sink.Mark(), d.env.MarkReads()
 	d.readProperties(frame, item, defs, body, &r)
 	d.inherit(frame, v, defs, body, &r)
-	r.written = d.digestWritten(frame, item.Properties, defs)
+	r.unevaluated = d.digestUnevaluated(frame, item.Properties, defs)
 	d.env.DropUnset(body.Values)
 	isVault := d.renderJinja(frame, v, body, &r)
 	if r.off != "" {
@@ -224,7 +224,7 @@ func (d *decoder) add(v *schema.Vocabulary, body *model.Body, id, off string, sp
 		OnRefresh: onRefresh(body), Tries: max(1, body.Values["tries"].Int), TrySleep: trySleep(body),
 		Sensitive: body.Bool("sensitive"), IgnoreFailure: body.Bool("ignore_failure"), Off: off, Values: listUses(body, r.found.Uses), Spec: spec,
 		Objects: objects, OffObjects: offObjects, Settings: r.settings, Keep: body.Bool("keep"), Backup: body.Bool("backup"),
-		Footprint: body.Footprint, Verbs: v.Verbs, OffBy: d.env.OffCause(off), Own: isOwning(v, body), Written: r.written,
+		Footprint: body.Footprint, Verbs: v.Verbs, OffBy: d.env.OffCause(off), Own: isOwning(v, body), Unevaluated: r.unevaluated,
 		Stays: body.Stays || body.Has("undo") && v.ByName["undo"] == schema.UndoProperty && !body.Bool("undo"),
 	})
 	if v.Name == "exec" {

@@ -43,7 +43,7 @@ type Declaration struct {
 	wrong      map[string]bool
 	properties *yaml.Node
 	waiting    waiting
-	digest     model.Digest // see model.Resource.Written
+	digest     model.Digest // see model.Resource.Unevaluated
 	object     string       // see WaitingObject
 }
 
@@ -156,7 +156,7 @@ func (s Stages) Read(section Section, skip func(outline.Item) bool, visit func(*
 		c := &Declaration{
 			Ref: body.Ref, Pos: body.Pos, Vocabulary: item.Type, Base: body.Base, Frame: frame,
 			Values: make([]Property, 0, len(body.Values)), Variables: r.variables, Found: r.found, Off: r.off, Settings: r.settings,
-			named: body.Named, wrong: r.wrong, properties: item.Properties, waiting: r.waiting, digest: r.written,
+			named: body.Named, wrong: r.wrong, properties: item.Properties, waiting: r.waiting, digest: r.unevaluated,
 		}
 		c.Written, c.Listens = item.Name.Value, r.task.listens
 		d.serial++
@@ -196,7 +196,7 @@ func (s Stages) Add(c *Declaration) {
 		}
 	}
 	since := d.sink.Mark()
-	r := resource{each: frame.Item, found: c.Found, wrong: c.wrong, off: c.Off, settings: c.Settings, waiting: c.waiting, written: c.digest}
+	r := resource{each: frame.Item, found: c.Found, wrong: c.wrong, off: c.Off, settings: c.Settings, waiting: c.waiting, unevaluated: c.digest}
 	d.finish(frame, c.Vocabulary, c.properties, &r)
 	if c.Off != "" {
 		d.sink.DropComputedSince(since)

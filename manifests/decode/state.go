@@ -20,7 +20,7 @@ type Options struct {
 	KeepBodies  bool     // fill Entries.Bodies, for rendering the manifest
 	ListsPlaces bool     // fill Entries.Places
 
-	DigestsWritten bool // fill model.Resource.Written and model.Check.Written
+	DigestsUnevaluated bool // fill model.Resource.Unevaluated and model.Check.Unevaluated
 
 	DecodeFact func(*model.Body) model.Spec // may be nil
 }
@@ -77,11 +77,11 @@ type resource struct {
 	off   string          // why it is disabled: by its file's include, or later by its own conditions
 	with  *yaml.Node      // variables for its Jinja template, or nil
 
-	variables []Variable // the properties passed to a role or script type
-	settings  []string   // see model.Resource.Settings
-	digest    model.Digest
-	written   model.Digest // see model.Resource.Written
-	task      task
+	variables   []Variable // the properties passed to a role or script type
+	settings    []string   // see model.Resource.Settings
+	digest      model.Digest
+	unevaluated model.Digest // see model.Resource.Unevaluated
+	task        task
 	waiting
 }
 

@@ -18,7 +18,7 @@ const ReleaseRuleAdvice = "for a deployment, write hold: release at the top of t
 // `on_request`.
 func AdviseOnHold(h *model.SingleHold, isTask bool) string {
 	retry := "apply --again"
-	if isTask {
+	if isTask = isTask || h.NeedsTask; isTask {
 		retry = "run the task with --again"
 	}
 	switch {

@@ -5,50 +5,53 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/health"
 	"github.com/settle-cm/settle/cmd/internal/run/undo"
+	"github.com/settle-cm/settle/cmd/internal/run/verdict"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/providers/journal"
 )
 
-// addTasks sets the host state from the newest task since the last full apply that has run a health check, or that was
-// interrupted before its deployment was verified. A task does not make up for a resource that has failed in that apply.
-func (p *runHistory) addTasks(h *health.Status, records undo.Store) {
+// addTasks sets the host state from the tasks since the last full apply. A task fails the host if its deployment was
+// interrupted, or while a health check that has failed in it has not passed since.
+func (p *runHistory) addTasks(h *health.Status, store journal.Store) {
 	if h.IsRefused {
 		return
 	}
-	unverified := records.ListUnverified()
+	unverified, passes := undo.Locate(store).ListUnverified(), verdict.DecodeLast(store.ReadChecks())
+	isFailing := func(id string) bool { return !passes[id] }
+	var passed *model.RunRecord // the newest task whose health checks have passed
 	for n := range slices.Backward(p.runs) {
-		switch run := &p.runs[n]; {
-		case run.Running:
-		case run.IsWhole():
-			return
-		case run.Outcome.TaskChecks == model.CheckFailed && !run.Outcome.IsUndone, slices.Contains(unverified, run.Run):
-			h.State, h.Last, h.Failed = health.HostFailed, run, nil
-			if report := p.readReport(run); report != nil {
-				addReport(h, report)
-			}
-			return
-		case run.Outcome.TaskChecks == model.CheckPassed && stateOfRun(run) == health.HostOK:
-			if p.isRepairedBy(h, run) {
-				h.State, h.Last, h.Failed, h.Error = health.HostOK, run, nil, ""
-			}
+		run := &p.runs[n]
+		if run.IsWhole() && !run.Running {
+			break
+		}
+		failed := p.listFailedTaskChecks(run)
+		if !run.Running && slices.Contains(unverified, run.Run) || slices.ContainsFunc(failed, isFailing) {
+			h.State, h.Last, h.Failed, h.Error = health.HostFailed, run, failed, ""
 			return
 		}
+		if passed == nil && run.Outcome.TaskChecks == model.CheckPassed && stateOfRun(run) == health.HostOK {
+			passed = run
+		}
+	}
+	if passed != nil && mayBeReplacedByTask(h.Last) && !slices.ContainsFunc(h.Failed, isFailing) {
+		h.State, h.Last, h.Failed, h.Error = health.HostOK, passed, nil, ""
 	}
 }
 
-// isRepairedBy reports whether a successful task replaces the result of the last full apply: there was none, or it has failed
-// only by a rollback, a hold, or health checks that have passed in the task.
-func (p *runHistory) isRepairedBy(h *health.Status, task *model.RunRecord) bool {
-	if h.Last == nil {
-		return true
+// listFailedTaskChecks returns the ids of the health checks that a task has left failing.
+func (p *runHistory) listFailedTaskChecks(run *model.RunRecord) []string {
+	var status health.Status
+	if run.Outcome.TaskChecks != model.CheckFailed {
+		return nil
 	}
-	if outcome := h.Last.Outcome; !outcome.IsUndone && outcome.Held+outcome.FailedChecks == 0 {
-		return false
+	if report := p.readReport(run); report != nil {
+		addReport(&status, &model.Report{Checks: report.Checks})
 	}
-	var checks []model.CheckReport
-	if report := p.readReport(task); report != nil {
-		checks = report.Checks
-	}
-	return !slices.ContainsFunc(h.Failed, func(id string) bool {
-		return !slices.ContainsFunc(checks, func(c model.CheckReport) bool { return c.ID == id && c.Status == model.CheckPassed })
-	})
+	return status.Failed
+}
+
+// mayBeReplacedByTask reports whether a task can replace the result of the last full apply: there was none, or it had a
+// failed health check, a rollback or a hold.
+func mayBeReplacedByTask(apply *model.RunRecord) bool {
+	return apply == nil || apply.Outcome.IsUndone || apply.Outcome.Held+apply.Outcome.FailedChecks > 0
 }

@@ -298,6 +298,15 @@ func (c *Command) drive(ctx context.Context, run *rollout.Run, load *payload.Pay
 	return c.end(run.Show, run.Outcomes, e)
 }
 
+// askAbout returns the question whether to apply the plans of the waiting hosts.
+func askAbout(waiting []int, plans []runinfo.HostRun) string {
+	hosts := model.CountNoun(len(waiting), "host")
+	if slices.ContainsFunc(waiting, func(n int) bool { return plans[n].Undo == nil || len(plans[n].Resources) > 0 }) {
+		return "apply to " + hosts + "?"
+	}
+	return "mark the run as undone on " + hosts + ", so that the next settle undo takes the run before it?"
+}
+
 // planAndAsk shows all hosts' plans, prompts once, and applies them. Each host checks its apply against the plan that it
 // sent.
 func (c *Command) planAndAsk(ctx context.Context, run *rollout.Run, batches rollout.Batches) {
@@ -308,7 +317,7 @@ func (c *Command) planAndAsk(ctx context.Context, run *rollout.Run, batches roll
 		c.Publish.Err.PrintText("nothing is applied to a host whose plan has a failure")
 	}
 	waiting := run.Waiting()
-	if len(waiting) == 0 || ctx.Err() != nil || !c.Publish.Err.AskToApply(ctx, c.In, "apply to "+model.CountNoun(len(waiting), "host")+"?") {
+	if len(waiting) == 0 || ctx.Err() != nil || !c.Publish.Err.AskToApply(ctx, c.In, askAbout(waiting, run.Outcomes)) {
 		waiting = nil
 	}
 	run.Show = c.newShow(c.Publish.Files)

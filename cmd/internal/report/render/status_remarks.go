@@ -38,15 +38,23 @@ func remarkOnFailure(h *health.Status) string {
 		return health.AbbreviateIDs(h.Failed) + " failed"
 	case h.State != health.HostFailed || h.Last == nil:
 		return ""
-	case h.Last.ExitCode == nil:
-		return "the apply was killed"
 	}
-	return "the apply ended with " + endOfRun(h.Last)
+	run := "the apply"
+	if h.Last.IsPartial {
+		run = "the last run"
+	}
+	if h.Last.ExitCode == nil {
+		return run + " was killed"
+	}
+	return run + " ended with " + endOfRun(h.Last)
 }
 
 func remarkOnHold(h *health.Status) string {
 	if h.Held != nil && h.Held.IsSticky {
 		return h.DescribeHold() + "; apply the fix with --again"
+	}
+	if h.Held != nil && (h.Held.Rule == model.HoldRelease || health.HasCommand(h.Held.Resources) && !h.Held.HasFailed) {
+		return h.DescribeHold() + "; settle check says what ends the hold"
 	}
 	return textIf(h.Held != nil, h.DescribeHold()+"; correct the manifest and apply")
 }

@@ -6,8 +6,8 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// The guard of a held command may compare the build with the live release. Before the walk, the build is still that of the
-// rolled-back release. So the guard runs again when the walk reaches the command.
+// The guard of a held command may compare the build with the live release. Before the walk, the build output still belongs to
+// the rolled-back release. So the guard runs again when the walk reaches the command.
 
 // PassIfIdle reports whether r is a held command whose guard finds nothing to do. check runs the command's Check. The command
 // then counts as unchanged.
@@ -16,8 +16,8 @@ func (s *Supervisor) PassIfIdle(r *model.Resource, check func() *model.Result) b
 		return false
 	}
 	holds := slices.DeleteFunc(slices.Clone(s.holds), func(h *holdState) bool { return !h.isHeld(r) })
-	isFirm := func(h *holdState) bool { return h.stored.IsSticky || h.strict != nil || h.isUnselected }
-	if len(holds) == 0 || slices.ContainsFunc(holds, isFirm) {
+	ignoresGuards := func(h *holdState) bool { return h.stored.IsSticky || h.strict != nil || h.isUnselected }
+	if len(holds) == 0 || slices.ContainsFunc(holds, ignoresGuards) {
 		return false
 	}
 	if o := check(); o.Status != model.Stable || !model.HasCause(o.Causes, model.CauseGuard) {

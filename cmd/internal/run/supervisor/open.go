@@ -36,10 +36,16 @@ func (s *Supervisor) leavesAlone(open *undo.Record) bool {
 		!slices.ContainsFunc(s.run.Project.Whole.Checks, verifies)
 }
 
-// isAside reports whether this run is a task that can change nothing that a rollback would restore, such as a test.
-func (s *Supervisor) isAside() bool {
+// hasNothingToRestore reports whether this run is a task that can change nothing that a rollback would restore, such as a test.
+func (s *Supervisor) hasNothingToRestore() bool {
 	mayBeRestored := func(r model.Resource) bool {
 		return r.Type != "exec" && r.Type != model.FactType || hasUndoCommand(r) || r.Footprint.Refresh != nil
 	}
 	return s.run.IsTask && !slices.ContainsFunc(s.run.Project.Manifest.Resources, mayBeRestored)
+}
+
+// hasSucceeded reports whether the walk has applied all resources, and no health check has failed.
+func (s *Supervisor) hasSucceeded() bool {
+	blocks := func(o model.Result) bool { return o.Blocks() }
+	return len(s.run.Walked.Results) > 0 && !slices.ContainsFunc(s.run.Walked.Results, blocks) && s.run.Report().CountFailedChecks() == 0
 }

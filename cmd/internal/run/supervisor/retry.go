@@ -29,10 +29,13 @@ func (s *Supervisor) oweRetries(stored undo.Holds) error {
 		if r.Off != "" || !r.Footprint.IsRefreshOnly || !isHeld(r.ID()) {
 			continue
 		}
-		// A held publisher is applied again, and then refreshes the command itself.
-		if publishers := listPublishers(m, r); !slices.ContainsFunc(publishers, isHeld) {
-			by := append(publishers, model.ByHand)[0]
-			records = append(records, model.Record{Kind: model.RecordOwed, ID: r.ID(), By: by, Run: s.run.Report().Run})
+		publishers := listPublishers(m, r)
+		if len(publishers) == 0 {
+			publishers = []string{model.ByHand}
+		}
+		// A held publisher has been rolled back. If it still needs its change, it refreshes the command itself.
+		if kept := slices.DeleteFunc(publishers, isHeld); len(kept) > 0 {
+			records = append(records, model.Record{Kind: model.RecordOwed, ID: r.ID(), By: kept[0], Run: s.run.Report().Run})
 		}
 	}
 	if len(records) == 0 {

@@ -39,10 +39,10 @@ func (s *Supervisor) findCheckedOut(ctx context.Context) {
 // run may deploy it again.
 func (s *Supervisor) reviveHolds(ctx context.Context) {
 	for _, old := range s.rolledBack.checkedOut {
-		if !slices.ContainsFunc(old.ListChanged(), s.isSelected) || !s.run.Again && s.isHeldAlready(old) {
+		if !slices.ContainsFunc(old.ListDeployed(), s.isSelected) || !s.run.Again && s.isHeldAlready(old) {
 			continue
 		}
-		found := old.Revive(s.run.State().ReadAgain())
+		found := old.Clone()
 		found.AdoptRule(s.run.Project.Whole.Hold, s.run.State().ReadAgain())
 		if s.run.Again || found.IsRetriedBy(s.run.Project.Whole) {
 			s.rolledBack.retried = append(s.rolledBack.retried, old)
@@ -72,19 +72,40 @@ func (s *Supervisor) isHeldAlready(old *undo.Hold) bool {
 	})
 }
 
-// saveRolledBack forgets the releases that this run may deploy again, and adds the digests of rewritten inputs to the other
-// releases that are checked out.
+// saveRolledBack updates the list of rolled-back releases after the walk.
 func (s *Supervisor) saveRolledBack(ctx context.Context) error {
 	list := &s.rolledBack
-	if s.run.Journal == nil || s.run.Report().Undo != nil || len(list.checkedOut) == 0 { // a rollback has saved the list
+	if s.run.Journal == nil || s.run.Report().Undo != nil { // a rollback has saved the list
 		return nil
 	}
-	list.all = slices.DeleteFunc(list.all, func(old *undo.Hold) bool { return slices.Contains(list.retried, old) })
-	now := s.hashInputs(ctx)
-	for _, old := range list.checkedOut {
-		old.KeepRelease(now)
+	list.all = slices.DeleteFunc(list.all, func(old *undo.Hold) bool { // a sticky hold stays until its retry has succeeded
+		return slices.Contains(list.retried, old) && (!old.IsSticky || s.hasApplied(old))
+	})
+	isChanged := len(list.checkedOut) > 0
+	for _, old := range list.all {
+		// An `again` that was raised for another release must not retry this release later.
+		if slices.ContainsFunc(old.ListDeployed(), s.isSelected) && old.RaiseAgain(s.run.Project.Whole.Again) {
+			isChanged = true
+		}
+	}
+	if !isChanged {
+		return nil
+	}
+	if len(list.checkedOut) > 0 {
+		now := s.hashInputs(ctx)
+		for _, old := range list.checkedOut {
+			old.AddInputDigests(now)
+		}
 	}
 	return s.run.Journal.SaveRolledBack(list.all.Encode())
+}
+
+// hasApplied reports whether this run has applied each resource of a hold successfully, or has found it unchanged.
+func (s *Supervisor) hasApplied(hold *undo.Hold) bool {
+	return !slices.ContainsFunc(hold.ListChanged(), func(id string) bool {
+		o := s.run.FindResult(id)
+		return o == nil || !s.isSelected(id) || o.Status != model.Changed && o.Status != model.Stable
+	})
 }
 
 // forgetSuperseded forgets the rolled-back releases of the commands that this run has applied successfully. It does nothing
@@ -95,13 +116,7 @@ func (s *Supervisor) forgetSuperseded(ctx context.Context) error {
 	if s.run.Journal == nil || hasFailed || s.run.Project.Whole.Hold == model.HoldRelease {
 		return nil
 	}
-	isUnapplied := func(id string) bool {
-		o := s.run.FindResult(id)
-		return o == nil || !s.isSelected(id) || o.Status != model.Changed && o.Status != model.Stable
-	}
-	kept := slices.DeleteFunc(slices.Clone(s.rolledBack.all), func(old *undo.Hold) bool {
-		return !slices.ContainsFunc(old.ListChanged(), isUnapplied)
-	})
+	kept := slices.DeleteFunc(slices.Clone(s.rolledBack.all), s.hasApplied)
 	if len(kept) == len(s.rolledBack.all) {
 		return nil
 	}

@@ -15,10 +15,16 @@ import (
 
 const againFlagGiven = "--again was given"
 
-// liftAll returns the hold states for an unfiltered run with --again, which discards all but the sticky holds at once.
-func liftAll(all undo.Holds) (lifted holdStates) {
+// liftAll returns the hold states for an unfiltered run with --again. That discards all holds at once, except the sticky holds,
+// and the holds that the run skips.
+func (s *Supervisor) liftAll(all undo.Holds) (lifted holdStates) {
 	for _, found := range all {
-		if found.IsSticky {
+		if s.skipsHold(found) {
+			h := newHoldState(found)
+			h.isUnselected = true
+			lifted = append(lifted, h)
+			s.run.Alert(s.describeStickyHold(h))
+		} else if found.IsSticky {
 			h := newHoldState(found)
 			h.endReason = againFlagGiven
 			lifted = append(lifted, h)

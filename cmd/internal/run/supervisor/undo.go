@@ -112,7 +112,7 @@ func (s *Supervisor) rollBack(ctx context.Context, record *undo.Record, order un
 		Reversers: s.run.NewTable(redactor).Reversers, Redact: redactor.RedactPaths, WaitingRemovals: s.listWaitingRemovals(),
 		FollowsHold: len(s.holds) > 0 && !order.OnlyRefreshes,
 		HashInputs:  func() undo.TrackedInputs { return s.hashInputs(ctx) },
-		Fingerprint: func(ids ...string) *undo.Release { return s.fingerprint(ctx, ids...) }, Digester: s.digester(),
+		Digester:    s.digester(),
 	})
 	s.undone = append(s.undone, result.Changed...)
 	s.logins.AfterUndo(ctx, order, result.Report.Stayed)

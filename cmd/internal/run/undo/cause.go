@@ -14,8 +14,8 @@ type Cause struct {
 	Worse  []string          `json:"worse"`
 	Checks map[string]string `json:"checks,omitempty"` // model.Check.Sum of each failed health check, by id
 	Again  int               `json:"again,omitempty"`  // the manifest's `again` value at the time
-	// Written has the HMAC of model.Check.Written of each failed health check, under `hold: release`.
-	Written map[string]string `json:"written,omitempty"`
+	// Unevaluated has the HMAC of model.Check.Unevaluated of each failed health check, under `hold: release`.
+	Unevaluated map[string]string `json:"unevaluated,omitempty"`
 	// Connected lists the resources that dependencies link to the held ones. It is stored for settle 0.7, which has no
 	// digests.
 	Connected []string `json:"connected,omitempty"`
@@ -35,12 +35,12 @@ func newCause(order *Order, whole *model.Manifest) *Cause {
 	return c
 }
 
-// noteWritten sets c.Written.
-func (c *Cause) noteWritten(whole *model.Manifest, digester Digester) {
-	c.Written = map[string]string{}
+// setCheckDigests sets c.Unevaluated.
+func (c *Cause) setCheckDigests(whole *model.Manifest, digester Digester) {
+	c.Unevaluated = map[string]string{}
 	for id := range c.Checks {
 		if check := findCheck(whole, id); check != nil {
-			c.Written[id] = digester.hashDigest(check.Written)
+			c.Unevaluated[id] = digester.hashDigest(check.Unevaluated)
 		}
 	}
 }
@@ -74,6 +74,6 @@ func (c *Cause) join(further *Cause) *Cause {
 	joined.Worse = slices.Compact(slices.Sorted(slices.Values(slices.Concat(c.Worse, further.Worse))))
 	maps.Copy(joined.Checks, c.Checks)
 	maps.Copy(joined.Checks, further.Checks)
-	joined.Written = further.Written
+	joined.Unevaluated = further.Unevaluated
 	return joined
 }

@@ -8,8 +8,8 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// If a run continues an unverified record, the record can have several executions of one command. Its `undo` command is then
-// taken to roll back one execution at a time, the newest first.
+// If a run continues an unverified record, the record can have several executions of one command. settle assumes that each
+// run of its `undo` command rolls back one execution, the newest first.
 
 // listExecutions returns the steps in which the command of item n has succeeded.
 func (r *Record) listExecutions(n int) []*step {
@@ -57,16 +57,38 @@ func (a *attempt) noteReleases(h *Hold) {
 			continue
 		}
 		restored := a.findRestored(s.ID, live)
-		h.Release, h.Restored = h.Release.fill(s.Release), h.Restored.fill(restored)
+		h.Release, h.Restored = h.Release.withMissingFrom(s.Release), h.Restored.withMissingFrom(restored)
 		isRestoredKnown = isRestoredKnown && restored != nil
 	}
 	if !isRestoredKnown {
 		h.Restored = nil
 	}
-	if h.EndsByRelease() && a.opts.Fingerprint != nil {
-		others := slices.DeleteFunc(h.ListChanged(), func(id string) bool { return isCommand(id) && h.Release != nil && h.Uses(id) })
-		h.Release = h.Release.fill(a.opts.Fingerprint(others...))
+	// No health check guards a sticky hold. So it leaves the other resources out if the commands have deployed something new, or
+	// an edit of an unrelated file would hide that the same code is checked out.
+	isNewCode := h.Release != nil && !h.hasRestoredTheSame()
+	if h.EndsByRelease() || h.Rule == model.HoldRelease && !isNewCode {
+		h.Release = h.Release.withMissingFrom(a.record.selectObjects(h.ListChanged()))
 	}
+}
+
+// selectObjects returns the part of r.objects that covers the resources ids and their dependencies, or nil.
+func (r *Record) selectObjects(ids []string) *Release {
+	if r.objects == nil {
+		return nil
+	}
+	part := &Release{Resources: map[string]fingerprint{}, Inputs: r.objects.Inputs, HasSources: r.objects.HasSources}
+	for queue := slices.Clone(ids); len(queue) > 0; queue = queue[1:] {
+		id := queue[0]
+		f, isCovered := r.objects.Resources[id]
+		if _, isAdded := part.Resources[id]; isCovered && !isAdded {
+			part.Resources[id] = f
+			queue = append(queue, f.Dependencies...)
+		}
+	}
+	if len(part.Resources) == 0 {
+		return nil
+	}
+	return part
 }
 
 // findRestored returns the release that is live after the rollback of the command id, or nil if its record has expired.
@@ -89,10 +111,33 @@ func (a *attempt) findRestored(id string, live []*step) *Release {
 	return nil
 }
 
-// hashReleasedInputs returns seal.Inputs. It runs git only if a recorded release has a tracked input.
-func (c *Recorder) hashReleasedInputs(ctx context.Context) TrackedInputs {
-	if c.HashInputs == nil || !slices.ContainsFunc(c.record.steps, func(s *step) bool { return s.Release != nil && len(s.Release.Inputs) > 0 }) {
+// sealReleases sets s.Release and s.Inputs. It runs git only if a recorded release has an input.
+func (c *Recorder) sealReleases(ctx context.Context, s *seal) {
+	r := c.record
+	if c.Fingerprint == nil {
+		return
+	}
+	if ids := c.listUnsealedObjects(); ids != nil {
+		s.Release = c.Fingerprint(ctx, ids...)
+	}
+	hasInputs := func(release *Release) bool { return release != nil && len(release.Inputs) > 0 }
+	if hasInputs(s.Release) || slices.ContainsFunc(r.steps, func(st *step) bool { return hasInputs(st.Release) }) {
+		s.Inputs = c.HashInputs(ctx)
+	}
+}
+
+// listUnsealedObjects returns the ids for seal.Release: the resources other than commands that this run has changed, or that a
+// killed run has changed.
+func (c *Recorder) listUnsealedObjects() (ids []string) {
+	r := c.record
+	if r.rule != model.HoldRelease {
 		return nil
 	}
-	return c.HashInputs(ctx)
+	for n, s := range r.steps {
+		isOfThisRun := c.hasBegun && n >= r.firstStepOfRun
+		if !isCommand(s.ID) && !s.IsRemoval && (isOfThisRun || !r.objects.has(s.ID)) {
+			ids = append(ids, s.ID)
+		}
+	}
+	return ids
 }

@@ -32,6 +32,14 @@ func (h *Hold) EndsByRelease() bool {
 //
 // A hold from before the key was added lacks some digests, or all. It gets those of the checkout, so that it continues.
 func (h *Hold) ReviewRelease(c *Checkout, isSelected func(id string) bool) (reason string) {
+	if h.Release == nil && len(h.Inputs) > 0 { // settle 0.10 has stored only the inputs
+		h.Release = c.Fingerprint(h.ListChanged()...)
+		for key, now := range h.Release.Inputs {
+			if h.Release.Inputs[key] = h.Inputs[key]; len(h.Inputs[key]) == 0 {
+				h.Release.Inputs[key] = now
+			}
+		}
+	}
 	if reason = h.findRetryReason(c); reason != "" {
 		return reason
 	}
@@ -41,7 +49,7 @@ func (h *Hold) ReviewRelease(c *Checkout, isSelected func(id string) bool) (reas
 	h.lacksGit = len(c.sums) == 0
 	maps.DeleteFunc(h.Changes, func(id, _ string) bool { return isSelected(id) && h.hasOtherContent(c, id) })
 	if !slices.ContainsFunc(c.listRelease(h.ListChanged()...), func(n int) bool { return isWaiting(&c.whole.Resources[n]) }) {
-		h.Release = h.Release.fill(c.Fingerprint(h.ListChanged()...))
+		h.Release = h.Release.withMissingFrom(c.Fingerprint(h.ListChanged()...))
 	}
 	return ""
 }
@@ -57,7 +65,7 @@ func (h *Hold) findRetryReason(c *Checkout) string {
 		case check == nil && !slices.ContainsFunc(c.whole.Resources, isUndecided):
 			return id + " was deleted or turned off"
 		case check == nil:
-		case check.Sum != "" && sum != "" && check.Sum != sum, differ(h.Cause.Written[id], c.digester.hashDigest(check.Written)):
+		case check.Sum != "" && sum != "" && check.Sum != sum, differ(h.Cause.Unevaluated[id], c.digester.hashDigest(check.Unevaluated)):
 			return id + " has changed"
 		}
 	}
@@ -86,7 +94,7 @@ func (h *Hold) findOtherRelease(c *Checkout, isSelected func(id string) bool) st
 	if h.Release == nil {
 		return ""
 	}
-	if reason := c.findDifference(h.Release, held, func(f fingerprint) string { return f.Written }); reason != "" {
+	if reason := c.findDifference(h.Release, held, func(f fingerprint) string { return f.Unevaluated }); reason != "" {
 		return reason
 	}
 	for _, id := range h.listDeployments(c) {
@@ -131,8 +139,8 @@ func (h *Hold) listDeployments(c *Checkout) []string {
 
 // describeTerms says which fix ends the hold.
 func (h *Hold) describeTerms() model.HoldTerms {
-	hasSources := h.Release != nil && len(h.Release.Inputs) > 0 && !h.lacksGit
-	return model.HoldTerms{Rule: h.Rule, LacksSources: h.EndsByRelease() && h.hasCommand() && !hasSources}
+	hasSources := h.Release != nil && h.Release.HasSources && !h.lacksGit
+	return model.HoldTerms{Rule: h.Rule, LacksSources: h.EndsByRelease() && h.hasCommand() && !hasSources, NeedsTask: h.NeedsTask}
 }
 
 func (h *Hold) hasCommand() bool { return slices.ContainsFunc(h.ListChanged(), isCommand) }

@@ -38,16 +38,13 @@ func (all RolledBack) add(h *Hold) RolledBack {
 	}
 	c := h.Clone()
 	c.Inputs, c.Restored, c.Removals = nil, nil, nil
+	isKept := isCommand
 	if h.Rule == model.HoldRelease {
-		c.Digests = Digests{}
+		c.Digests, isKept = Digests{}, h.Uses
 	}
-	if !h.EndsByRelease() { // Release covers only the commands
-		maps.DeleteFunc(c.Changes, func(id, _ string) bool { return !isCommand(id) })
-		if h.Restored != nil && h.Restored.contains(h.Release) { // the fault is in something that the fingerprint lacks
-			return all
-		}
-	}
-	if len(c.Changes) == 0 {
+	maps.DeleteFunc(c.Changes, func(id, _ string) bool { return !isKept(id) })
+	// If the restored release looks the same, the fault is in something that the fingerprint lacks.
+	if len(c.Changes) == 0 || !h.EndsByRelease() && h.hasRestoredTheSame() {
 		return all
 	}
 	return append(all[max(0, len(all)+1-maxRolledBack):], c)
@@ -65,39 +62,32 @@ func (h *Hold) IsCheckedOut(c *Checkout, isSelected func(id string) bool) bool {
 // canCompare reports whether a release was stored under `hold: release`, and with the state's current HMAC key.
 func (c *Checkout) canCompare(stored *Release) bool {
 	for _, f := range stored.Resources {
-		if len(f.Written) > tagLength && f.Written[:tagLength] == c.digester.tag {
+		if len(f.Unevaluated) > tagLength && f.Unevaluated[:tagLength] == c.digester.tag {
 			return true
 		}
 	}
 	return false
 }
 
-// Revive returns a hold that blocks the rolled-back release in one run. lastAgain is the manifest's `again` in the last apply,
-// so that an increase for another release does not end this hold. It may be nil.
-func (h *Hold) Revive(lastAgain *int) *Hold {
-	c := h.Clone()
-	if lastAgain == nil {
-		return c
+// RaiseAgain notes that a run has used this value of the manifest's `again`, so that only a higher value retries the release.
+// It reports whether h has changed.
+func (h *Hold) RaiseAgain(again int) (isRaised bool) {
+	if h.Cause != nil && h.Cause.Again < again {
+		h.Cause = new(*h.Cause)
+		h.Cause.Again, isRaised = again, true
 	}
-	if c.IsSticky {
-		c.Again = lastAgain
+	if h.IsSticky && (h.Again == nil || *h.Again < again) {
+		h.Again, isRaised = &again, true
 	}
-	if c.Cause != nil {
-		c.Cause = new(*c.Cause)
-		c.Cause.Again = *lastAgain
-	}
-	return c
+	return isRaised
 }
 
 // Uses reports whether the resource id is part of the rolled-back release.
-func (h *Hold) Uses(id string) bool {
-	_, isMember := h.Release.Resources[id]
-	return isMember
-}
+func (h *Hold) Uses(id string) bool { return h.Release.has(id) }
 
-// KeepRelease adds the digests of the inputs at the end of a run to the rolled-back release. now is a result of
+// AddInputDigests adds the digests of the inputs at the end of a run to the rolled-back release. now is a result of
 // Digester.HashInputs.
-func (h *Hold) KeepRelease(now TrackedInputs) { h.Release = h.Release.keepInputs(now) }
+func (h *Hold) AddInputDigests(now TrackedInputs) { h.Release = h.Release.withInputDigests(now) }
 
 // IsReverted reports whether the checkout has the release that an automatic rollback has restored. The health check verifies
 // whatever follows, so the hold may end.
@@ -120,3 +110,5 @@ func (h *Hold) ListDeployed() []string {
 func (h *Hold) listCommands() []string {
 	return slices.DeleteFunc(h.ListChanged(), func(id string) bool { return !isCommand(id) })
 }
+
+func (h *Hold) hasRestoredTheSame() bool { return h.Restored != nil && h.Restored.contains(h.Release) }

@@ -41,9 +41,8 @@ func (r *Record) maySkip(hasNewRun bool) bool {
 	if r.wasSkipped && !hasNewRun || r.ended != nil || r.hasLeftSomething() || r.canRestore() {
 		return false
 	}
-	// After a failed test, `settle apply || settle undo` must not roll back the good release.
-	blocks := func(s *step) bool { return s.outcome != outcomeChanged || s.HasUndoFalse }
-	return r.isAside || !slices.ContainsFunc(r.listSteps(), blocks)
+	// After a failed or held apply, `settle apply || settle undo` must not roll back the good release.
+	return r.hasNothingToRestore || r.hasSucceeded && !slices.ContainsFunc(r.listSteps(), func(s *step) bool { return s.HasUndoFalse })
 }
 
 // ListSkipped returns the ids of the newer runs that FindForUndo has skipped to reach r.

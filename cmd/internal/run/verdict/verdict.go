@@ -47,8 +47,7 @@ type Judge struct {
 
 // New returns the Judge for a run.
 func New(run *scope.Run, opts Options) *Judge {
-	j := &Judge{run: run, opts: opts, last: map[string]bool{}, before: opts.Inherited}
-	_ = json.Unmarshal(opts.Last, &j.last) // on error, every check counts as new
+	j := &Judge{run: run, opts: opts, last: DecodeLast(opts.Last), before: opts.Inherited}
 	return j
 }
 
@@ -219,4 +218,11 @@ func (j *Judge) Encode() []byte {
 	}
 	text, _ := json.Marshal(last) // cannot fail: only booleans
 	return text
+}
+
+// DecodeLast parses the output of Encode. It maps each health check that has ever passed to whether it passed last time.
+func DecodeLast(text []byte) map[string]bool {
+	last := map[string]bool{}
+	_ = json.Unmarshal(text, &last) // on error, every check counts as new
+	return last
 }

@@ -20,25 +20,25 @@ var (
 	jinjaReference    = model.Pattern(`(\w+)`)
 )
 
-// writtenDigest collects the text of a declaration, and the definitions of the variables that the text names.
-type writtenDigest struct {
+// unevaluatedDigest collects the text of a declaration, and the definitions of the variables that the text names.
+type unevaluatedDigest struct {
 	digests.Builder
 	env     *Env
 	secrets []string
 	seen    map[*variable]bool
 }
 
-// DigestWritten returns model.Resource.Written for the properties of a declaration. It evaluates no expression, so the
+// DigestUnevaluated returns model.Resource.Unevaluated for the properties of a declaration. It evaluates no expression, so the
 // result does not depend on `env.`, on facts or on `${self.dir}`. templatePaths has the evaluated `template` and `jinja`.
 // secrets are the names under the key `secrets`.
-func (e *Env) DigestWritten(f Frame, properties map[string]*yaml.Node, templatePaths map[string]string, secrets []string) model.Digest {
-	w := &writtenDigest{env: e, secrets: secrets, seen: map[*variable]bool{}}
+func (e *Env) DigestUnevaluated(f Frame, properties map[string]*yaml.Node, templatePaths map[string]string, secrets []string) model.Digest {
+	w := &unevaluatedDigest{env: e, secrets: secrets, seen: map[*variable]bool{}}
 	for _, name := range slices.Sorted(maps.Keys(properties)) {
 		w.Add(name)
 		w.addNode(f, properties[name])
 	}
 	for _, name := range slices.Sorted(maps.Keys(templatePaths)) {
-		abs, _ := templates.Locate(f.File, f.Dir, templatePaths[name])
+		abs, _ := templates.Locate(f.File, f.Dir, e.locateTemplate(f.In(name), templatePaths[name]))
 		if text, err := e.files.Read(abs); err == nil { // the resource reports the error
 			w.addText(f, string(text), name == "jinja")
 		}
@@ -47,7 +47,7 @@ func (e *Env) DigestWritten(f Frame, properties map[string]*yaml.Node, templateP
 }
 
 // addNode adds a node, without the values of the environment variables that `secrets` names.
-func (w *writtenDigest) addNode(f Frame, n *yaml.Node) {
+func (w *unevaluatedDigest) addNode(f Frame, n *yaml.Node) {
 	switch n = parse.Target(n); n.Kind {
 	case yaml.MappingNode:
 		entries := map[string]*yaml.Node{}
@@ -70,7 +70,7 @@ func (w *writtenDigest) addNode(f Frame, n *yaml.Node) {
 	}
 }
 
-func (w *writtenDigest) addText(f Frame, text string, isJinja bool) {
+func (w *unevaluatedDigest) addText(f Frame, text string, isJinja bool) {
 	w.Add(text)
 	reference := variableReference
 	if isJinja {
@@ -87,7 +87,7 @@ func (w *writtenDigest) addText(f Frame, text string, isJinja bool) {
 }
 
 // addVariable adds the given value of v, or else its definition. It adds nothing for a secret, or if v is nil.
-func (w *writtenDigest) addVariable(f Frame, v *variable) {
+func (w *unevaluatedDigest) addVariable(f Frame, v *variable) {
 	if v == nil || w.seen[v] || v.secret || v.isListed || v.isInVault || v.hasCiphertext() {
 		return
 	}
