@@ -16,7 +16,7 @@ import (
 // Only the files under `inputs` run a command again, and its own script is easily forgotten there. This file finds such a
 // script, and adds a note if the command is skipped after an edit of the script.
 
-// installedDirs hold the programs of a package manager. They follow a lock file, and nobody edits them.
+// installedDirs hold the programs of a package manager. Their content is determined by a lock file, and nobody edits them.
 var installedDirs = []string{"node_modules", "vendor", ".venv", "venv"}
 
 // script is a text file of the project that a command starts.
@@ -25,8 +25,8 @@ type script struct {
 	hash string
 }
 
-// findScripts returns the scripts of a command that runs in dir. It leaves out the command's own outputs, and the scripts that
-// `inputs` excludes or lists by a plain path. A pattern may still match a result.
+// findScripts returns the scripts of a command that runs in dir. It leaves out the scripts for which isDeclared holds. A pattern
+// under `inputs` may still match a result.
 func (c *command) findScripts(dir string) (found []script) {
 	for _, word := range scripts.ListCandidates(c.argv[:len(c.argv)-len(c.arguments)]) {
 		path := joinDir(dir, word)
@@ -55,13 +55,15 @@ func (c *command) isInProject(dir, word string) bool {
 }
 
 // isDeclared reports whether a file is an output of the command, is excluded from `inputs`, or is listed there by a plain path.
+// It also holds for a file that a `file` resource writes, because a rendered value such as a token may differ in each run.
 func (c *command) isDeclared(dir, path string) bool {
 	contains := func(name string) bool { return disk.IsWithin(path, joinDir(dir, name)) }
 	if slices.ContainsFunc(c.inputs.patterns, contains) || slices.ContainsFunc(c.guards.Creates, contains) {
 		return true
 	}
 	outputs := c.inputs.outputs.resolve(dir)
-	return outputs.Contains(path, false) || fileset.Exclusions(parsePatterns(dir, c.inputs.excluded)).Cover(path, false)
+	excluded := fileset.Exclusions(parsePatterns(dir, c.inputs.excluded))
+	return outputs.Contains(path, false) || excluded.Cover(path, false) || c.inputs.isManagedFile(path)
 }
 
 // sumScripts returns attributeRecord.Scripts for a command that has just succeeded.
@@ -91,9 +93,11 @@ func (f *fileCheck) noteEditedScripts(d *model.Decision, r *attributeRecord) (ha
 
 func (c *command) describeEditedScript(s script) string {
 	if c.sensitive { // the name is part of the command
-		return "it is skipped although its script has changed; to make that count, add the script to inputs"
+		return "it is skipped although its script has changed; add the script to inputs, or exclude it there with ! if its edits do not matter"
 	}
-	return fmt.Sprintf("it is skipped although its script %s has changed; to make that count, add %q to inputs", s.name, escapeWildcards(s.name))
+	const format = "it is skipped although its script %s has changed; add %q to inputs, or %q if its edits do not matter"
+	item := escapeWildcards(s.name)
+	return fmt.Sprintf(format, s.name, item, "!"+item)
 }
 
 // ListUnlistedScripts returns the scripts in the project that a command with `inputs` starts, and that `inputs` neither matches
