@@ -8,7 +8,8 @@ import (
 )
 
 // `creates` skips a command even after an edit. This file adds a note on that, once for each edit. The note advises nothing,
-// because running the command again may overwrite a generated key.
+// because running the command again may overwrite a generated key. Nor does it say which command has made the paths, because
+// they may have changed together with the manifest.
 //
 // A command's record is a seenVersions. Its subject is the paths under `creates`, because several checkouts may share the state.
 // The record is not in the journal, which would have to be synced before each start of the command.
@@ -60,8 +61,8 @@ func (c *command) noteEditedCommand(ask *model.Ask, d *model.Decision, creates [
 	}
 	updated, isEdit := record.add(key, c.settlePaths(creates), c.written)
 	if isEdit {
-		addOnce(ask, d, "it is skipped although its command or environment has changed; what is at "+
-			model.ListPaths(c.guards.Creates)+" is from the earlier command")
+		addOnce(ask, d, "it is skipped although its command or environment has changed; creates checks only the existence of "+
+			model.ListPaths(c.guards.Creates))
 	}
 	if isRecorded && updated != record {
 		c.inputs.SaveCreatesRecord(ask.ID, string(updated))
