@@ -9,6 +9,7 @@ import (
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
+	"github.com/settle-cm/settle/model/shelltext"
 )
 
 // noteSkippedDirs returns a note for each program, of a guard that has run or of a command that is due, that a shell would find
@@ -49,14 +50,22 @@ func (c *command) describeSkippedDir(program, dir string, path []string) string 
 		if err != nil {
 			continue
 		}
-		if started, _ := c.w.LookPath(program, dir, path); !isRelative(entry) || isSameFile(local, started) {
+		started, _ := c.w.LookPath(program, dir, path)
+		if !isRelative(entry) || isSameFile(local, started) {
 			return ""
 		}
 		if c.sensitive {
-			return "settle skips a relative directory of PATH, although it has the program; make that directory absolute with ${self.dir}"
+			return "settle skips a relative directory of PATH, although it has the program; write the path of the program that you mean"
 		}
-		const format = "settle skips the relative directory %q of PATH, although it has %s; to run that program, begin PATH with %s"
-		return fmt.Sprintf(format, entry, program, c.spellDir(absolute))
+		skipped := fmt.Sprintf("the relative directory %q of PATH", entry)
+		if entry == "" {
+			skipped = "the working directory (an empty entry of PATH)"
+		}
+		note := fmt.Sprintf("settle skips %s, although it has %s; to run that program, begin PATH with %s", skipped, program, c.spellDir(absolute))
+		if started != "" {
+			note += fmt.Sprintf("; to keep the present program, write %s in place of %s", shelltext.Quote(started), program)
+		}
+		return note
 	}
 	return ""
 }
