@@ -7,6 +7,7 @@ import (
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/shelltext"
+	"github.com/settle-cm/settle/resources/exec/internal/scripts"
 )
 
 var argumentsProperty = model.Property{
@@ -20,9 +21,6 @@ Words after -- act like --force, and the next call without them runs the command
 It excludes creates and an undo command, and cannot be a default.`,
 	Example: "[./...]",
 }
-
-// knownShells take the words after the text of -c as $0 and "$@".
-var knownShells = []string{"sh", "bash", "dash", "ksh", "zsh", "ash"}
 
 // allArguments is how a shell text uses the words.
 const allArguments = `"$@"`
@@ -67,7 +65,7 @@ func (c *command) findArgumentConflict(b *model.Body) (message, suggestion strin
 
 // findShellConflict is findArgumentConflict for a shell command. It examines "$@" as if it were an inserted value.
 func (c *command) findShellConflict(b *model.Body) (message, suggestion string) {
-	if !slices.Contains(knownShells, filepath.Base(c.argv[0])) {
+	if !scripts.IsShell(filepath.Base(c.argv[0])) {
 		return c.argv[0] + " might read the words as its own options", "put the text into a script, and start it with provider: posix"
 	}
 	text := c.argv[len(c.argv)-1]
@@ -84,7 +82,7 @@ func (c *command) findShellConflict(b *model.Body) (message, suggestion string) 
 
 // endsWithShellText reports whether argv has the form sh -c TEXT.
 func endsWithShellText(argv []string) bool {
-	if len(argv) < 3 || !slices.Contains(knownShells, filepath.Base(argv[0])) {
+	if len(argv) < 3 || !scripts.IsShell(filepath.Base(argv[0])) {
 		return false
 	}
 	option := argv[len(argv)-2]

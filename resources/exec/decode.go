@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/resources/exec/internal/scripts"
 )
 
 // Type returns the exec type.
@@ -293,7 +294,7 @@ func checkShell(b *model.Body) {
 		return
 	}
 	program, arguments, several := strings.Cut(words[0].Text, " ")
-	known := slices.Contains(knownShells, filepath.Base(program))
+	known := scripts.IsShell(filepath.Base(program))
 	takesText := slices.ContainsFunc(words[1:], func(v model.Value) bool {
 		return strings.HasPrefix(v.Text, "-") && strings.Contains(v.Text, "c")
 	})

@@ -73,7 +73,7 @@ func isRunBy(shebang, shell []string) bool {
 	}
 	return slices.ContainsFunc(shell, func(word string) bool {
 		program := scripts.NameProgram(word)
-		return program == named || named == "sh" && slices.Contains(knownShells, program)
+		return program == named || named == "sh" && scripts.IsShell(program)
 	})
 }
 
@@ -81,7 +81,7 @@ func isRunBy(shebang, shell []string) bool {
 func suggestShell(shebang []string) string {
 	program := scripts.NameProgram(findInterpreter(shebang))
 	option := textOptions[program]
-	if slices.Contains(knownShells, program) {
+	if scripts.IsShell(program) {
 		option = "-c"
 	}
 	if option == "" {

@@ -14,11 +14,13 @@ import (
 	"github.com/settle-cm/settle/providers/shell"
 )
 
-// shells and interpreters take a script as their first argument that is no option.
-var (
-	shells       = []string{"sh", "ash", "bash", "dash", "ksh", "zsh"}
-	interpreters = []string{"node", "perl", "php", "python", "ruby"}
-)
+// IsShell reports whether name is a known shell. Such a shell takes the words after the text of -c as $0 and "$@".
+func IsShell(name string) bool {
+	return slices.Contains([]string{"sh", "ash", "bash", "dash", "ksh", "zsh"}, name)
+}
+
+// interpreters, like shells, take a script as their first argument that is no option.
+var interpreters = []string{"node", "perl", "php", "python", "ruby"}
 
 // wrappers start the command that follows their options.
 var wrappers = []string{"env", "exec", "nice", "nohup", "sudo", "time", "timeout"}
@@ -36,7 +38,7 @@ func ListCandidates(argv []string) (paths []string) {
 	switch program := NameProgram(argv[0]); {
 	case slices.Contains(interpreters, program):
 		return append(paths, findOperand(argv[1:], "cemp")...)
-	case slices.Contains(shells, program):
+	case IsShell(program):
 		for _, call := range shell.ListCalls(argv) {
 			paths = append(paths, ListCandidates(call)...)
 		}
