@@ -12,7 +12,7 @@ import (
 )
 
 // seeTopic begins the suggestion for a file of another tool.
-const seeTopic = `for the same as a manifest of settle, see settle help `
+const seeTopic = `to convert it, see settle help `
 
 // refuseOtherFormat refuses a file of another format with one problem, in place of one for
 // each of its keys. It returns false for a file that may be a manifest.
