@@ -13,30 +13,60 @@ import (
 // textOptions has the option after which an interpreter other than a shell takes its program as an argument.
 var textOptions = map[string]string{"python": "-c", "node": "-e", "perl": "-e", "ruby": "-e"}
 
-// noteShebangs adds a note for each shell text whose first line is a #! line for another interpreter than the one that runs it.
-// just follows that line, but a shell takes it for a comment.
+// noteShebangs adds a note for each shell text whose first line is a #! line with another interpreter, or further options,
+// than the shell that runs it. just follows that line, but a shell takes it for a comment.
 func (c *command) noteShebangs(b *model.Body) {
 	if !c.shell {
 		return
 	}
 	for _, property := range []string{"command", "onlyif", "unless", "undo"} {
 		for _, v := range b.Each(property) {
-			named := parseShebang(v.Text)
-			if named == nil || isRunBy(named, b.Texts("shell")) {
-				continue
+			if message, suggestion := c.describeShebang(parseShebang(v.Text), b.Texts("shell")); message != "" {
+				b.WarnAt(v.Pos, property, message, suggestion+", or delete that line")
+				b.Warnings[len(b.Warnings)-1].Note = true
 			}
-			runner := "/bin/sh"
-			if b.Has("shell") {
-				runner = "the program under shell"
-			}
-			message := fmt.Sprintf("the #! line has no effect: %s runs the text, not %s", runner, findInterpreter(named))
-			if c.sensitive { // the rest of the line is part of the command
-				named = []string{findInterpreter(named)}
-			}
-			b.WarnAt(v.Pos, property, message, suggestShell(named)+", or delete that line")
-			b.Warnings[len(b.Warnings)-1].Note = true
 		}
 	}
+}
+
+// describeShebang returns the note on the words of a #! line, given the words of the property `shell`. The message is "" if the
+// text runs as the line says.
+func (c *command) describeShebang(shebang, shell []string) (message, suggestion string) {
+	if shebang == nil {
+		return "", ""
+	}
+	if isRunBy(shebang, shell) {
+		if hasOptions(shell, shebang) {
+			return "", ""
+		}
+		if suggestion = "add them to shell"; len(shell) == 0 && !c.sensitive {
+			suggestion = suggestShell(shebang)
+		}
+		return "the options of the #! line have no effect", suggestion
+	}
+	runner, interpreter := "/bin/sh", findInterpreter(shebang)
+	if len(shell) > 0 {
+		runner = "the program under shell"
+	}
+	if c.sensitive { // the rest of the line is part of the command
+		shebang = []string{interpreter}
+	}
+	return fmt.Sprintf("the #! line has no effect: %s runs the text, not %s", runner, interpreter), suggestShell(shebang)
+}
+
+// hasOptions reports whether shell has each short option of a #! line, in any order or grouping.
+func hasOptions(shell, shebang []string) bool {
+	present := joinOptionLetters(shell)
+	return !strings.ContainsFunc(joinOptionLetters(shebang), func(letter rune) bool { return !strings.ContainsRune(present, letter) })
+}
+
+func joinOptionLetters(words []string) (letters string) {
+	for _, word := range words {
+		if strings.HasPrefix(word, "-") && !strings.HasPrefix(word, "--") {
+			letters += word[1:]
+		}
+	}
+	return letters
 }
 
 // parseShebang returns the words of a text's #! line. It returns nil if the text has no such line, or if the line has a value.

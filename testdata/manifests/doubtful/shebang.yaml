@@ -14,3 +14,8 @@ resources:
       - advised: {command: "#!/usr/bin/env bash\ntrue", shell: [/usr/bin/env, bash, -c]}
       - other-version: {command: "#!/usr/bin/python3\nprint(1)", shell: [python3.12, -c]}
       - later-line: {command: "cat >x <<E\n#!/bin/bash\nE"}
+      - lost-option: {command: "#!/bin/sh -e\nfalse; true"}
+      - lost-in-shell: {command: "#!/bin/bash -eu\ntrue", shell: [bash, -e, -c]}
+      - advised-option: {command: "#!/bin/sh -e\nfalse; true", shell: [/bin/sh, -e, -c]}
+      - regrouped: {command: "#!/bin/bash -u -e\ntrue", shell: [bash, -euo, pipefail, -c]}
+      - no-option: {command: "#!/bin/sh -\ntrue"}
