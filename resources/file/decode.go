@@ -122,6 +122,7 @@ func (f *file) decodePath(b *model.Body) {
 	}
 	switch {
 	case !ok || v.Text == "": // the loader reports an empty path
+	case slices.Contains(b.Unknown, "path"): // the name is not the path, so the resource must not claim it
 	case property == "" && !filepath.IsAbs(v.Text):
 		b.Refuse("", fmt.Sprintf("the name %q is not an absolute path", v.Text), "set path, which may be relative to the manifest's directory")
 	default:
