@@ -64,7 +64,7 @@ func listVariables(n *yaml.Node) (names []string) {
 func suggestKeeping(shared, own *yaml.Node, name string) string {
 	keep := "add <<: *" + shared.Anchor + " here"
 	switch {
-	case shared.Kind != yaml.MappingNode:
+	case shared.Kind != yaml.MappingNode, shared.Line > own.Line: // YAML needs an anchor above its alias
 		keep = "repeat them here"
 	case shared.Anchor == "":
 		keep = "write environment: &env there, and add <<: *env here"
