@@ -27,7 +27,7 @@ ${raw.var.x} inserts the value into shell text without quotes, for a number in a
 		More:    `settle checks the directory right before the command starts, so an earlier resource may create it. PWD is set to the path as written here.`,
 		Example: "/opt/app"},
 	{Name: "environment", Kind: model.Environment, Meaning: "environment variables for the command and its guards, in addition to settle's own; values are not expanded",
-		More:    `Write a map, or a list of KEY=VALUE. Values stay as written: 0755 and yes are text, and $PATH is not expanded (use path to change the search path). Values of names under secrets are redacted in all output.
+		More: `Write a map, or a list of KEY=VALUE. Values stay as written: 0755 and yes are text, and $PATH is not expanded (use path to change the search path). Values of names under secrets are redacted in all output.
 
 It replaces the environment under defaults, and a note names the variables that this drops. To keep them, write environment: &env under defaults, and {<<: *env, NAME: VALUE} here. NAME: null drops one without the note.`,
 		Example: "{APP_ENV: production}"},
