@@ -28,7 +28,13 @@ func (c *command) identifySelfDirs(d declared) declared {
 func (i *inputs) relateToCwd(b *model.Body, item string) string {
 	dirs := b.Footprint.SelfDirs
 	path, isExcluded := strings.CutPrefix(item, "!")
-	if !dirs.Contains(path) || !dirs.Contains(i.cwd) {
+	if !dirs.Contains(path) {
+		return item
+	}
+	if !dirs.Contains(i.cwd) {
+		if isExcluded || i.IsPattern(dirs.MakeRelative(path)) { // the name of the checkout may contain wildcards
+			return strings.TrimSuffix(item, path) + dirs.Replace(path, escapeWildcards)
+		}
 		return item
 	}
 	relative, _ := filepath.Rel(i.cwd, path) // both are absolute
