@@ -233,7 +233,6 @@ func (c *command) Run(ctx context.Context, stage model.Stage) (model.Effect, err
 			effect.Appeared = absent[0]
 		}
 		effect.Notes = append(effect.Notes, c.adviseInteractive(exit.Output)...)
-		effect.Notes = append(effect.Notes, c.adviseOnSplitting()...)
 		return effect, err
 	}
 	effect.Unchanged = slices.Contains(c.unchanged, exit.Code)
