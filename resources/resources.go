@@ -188,7 +188,7 @@ func NewTable(w World) Table {
 	daemons := services(w.Run, env.System)
 	types := []model.Type{
 		exec.Type(commands),
-		withSettledDirs(file.Type(file.Options{
+		withPermanentDirs(file.Type(file.Options{
 			Disk: env.Disk, Download: env.Download, Run: env.Run, LookPath: env.LookPath, Argv: env.Argv, Join: env.Join,
 			Command: env.Command, SearchPath: env.SearchPath,
 			Key: env.Key, BackupDir: env.BackupDir, StateDir: w.StateDir, Redact: w.Redact, Purged: purged, EditedBy: editor.EditedBy,
@@ -204,8 +204,8 @@ func NewTable(w World) Table {
 		provision.Type(provisions(w, commands)),
 		user.Type(env, accounts),
 		group.Type(accounts),
-		withSettledDirs(editor.LineType(), w.Site),
-		withSettledDirs(editor.BlockType(), w.Site),
+		withPermanentDirs(editor.LineType(), w.Site),
+		withPermanentDirs(editor.BlockType(), w.Site),
 	}
 	for i := range types {
 		types[i] = sources.watch(exec.WithGuards(watchSSHD(survey.NoteRewritten(withTraits(types[i])), daemons.SSHD, sshdAdviser{env, accounts}), commands))

@@ -34,7 +34,7 @@ func (d *decoder) listItems(f *file, item outline.Item, n *yaml.Node, defs *defa
 		}
 	}
 	f.after = after
-	d.env.FileLoops().Declare(f.Pos(n), f.Pos(item.Name), parse.Lookup(item.Properties, "require"), parse.Lookup(item.Properties, "subscribe"))
+	d.env.FileLoops().SetResource(f.Pos(n), f.Pos(item.Name), parse.Lookup(item.Properties, "require"), parse.Lookup(item.Properties, "subscribe"))
 	if unread = slices.Concat(f.waits, unread); len(unread) > 0 && len(items) == 0 {
 		return []eval.Item{eval.NewWaitingItem(unread)}, true
 	}

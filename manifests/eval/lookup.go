@@ -194,7 +194,7 @@ func (e *Env) lookupSelf(f Frame, n *yaml.Node, x *value.Expr, found *Found) (an
 	case field == "type":
 		return f.Ref.Type, true
 	default:
-		e.refuse(f, n, x.Text+": of itself a resource knows name, type and dir", "write ${self.name}, ${self.type} or ${self.dir}")
+		e.refuse(f, n, x.Text+": self has only name, type and dir", "write ${self.name}, ${self.type} or ${self.dir}")
 	}
 	return nil, false
 }

@@ -68,7 +68,7 @@ func (e *Env) noteCode(f Frame, text string, at func(offset int) *yaml.Node) {
 	if start, advice := expressions.FindIdleCall(text); start >= 0 && !e.ccm {
 		e.sink.Note(f.Problem(f.File.Pos(at(start)), advice.Message, advice.Suggestion))
 	}
-	if start, advice := expressions.FindIdleFiles(text); start >= 0 && !e.ccm && !isFileText(f) {
+	if start, advice := expressions.FindUnevaluatedFilesCall(text); start >= 0 && !e.ccm && !isFileText(f) {
 		e.sink.Note(f.Problem(f.File.Pos(at(start)), advice.Message, advice.Suggestion))
 	}
 	if e.ccm || e.partial || model.ComputesAnyOperand.In(e.editionOf(f)) {

@@ -25,8 +25,8 @@ func (e *Env) lookupDir(f Frame, found *Found) string {
 	return f.Dir
 }
 
-// ListSelfDirs returns model.Footprint.SelfDirs for a resource whose properties have found these values. A resource in a
-// role may have got the directory through any property of the instance.
+// ListSelfDirs returns nil unless the resource uses ${self.dir} or belongs to a role. A resource in a role may get the
+// directory through any property of the instance. The result is for model.Footprint.SelfDirs.
 func (e *Env) ListSelfDirs(s *Scope, found Found) model.SelfDirs {
 	if !found.usesSelfDir && !s.IsClosed() {
 		return nil

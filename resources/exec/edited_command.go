@@ -59,7 +59,7 @@ func (c *command) noteEditedCommand(ask *model.Ask, d *model.Decision, creates [
 	if key == nil {
 		return
 	}
-	updated, isEdit := record.add(key, c.settlePaths(creates), c.written)
+	updated, isEdit := record.add(key, c.mapToPermanentCopy(creates), c.written)
 	if isEdit {
 		addOnce(ask, d, "it is skipped although its command or environment has changed; creates checks only the existence of "+
 			model.ListPaths(c.guards.Creates))
@@ -84,7 +84,7 @@ func (c *command) recordCreator(creates []string) {
 	}
 	if key, id := c.inputs.Key(true), c.inputs.ref.String(); key != nil {
 		record := seenVersions(c.inputs.ReadCreatesRecord(id))
-		c.inputs.SaveCreatesRecord(id, string(record.replace(key, c.settlePaths(creates), c.written)))
+		c.inputs.SaveCreatesRecord(id, string(record.replace(key, c.mapToPermanentCopy(creates), c.written)))
 	}
 }
 
@@ -92,8 +92,8 @@ func (c *command) tracksEdits() bool {
 	return c.written != nil && c.inputs.ReadCreatesRecord != nil && c.inputs.SaveCreatesRecord != nil
 }
 
-// settlePaths returns absolute paths in a form that is the same in each copy of the project on a host.
-func (c *command) settlePaths(paths []string) []string {
+// mapToPermanentCopy returns absolute paths in a form that is the same in each copy of the project on a host.
+func (c *command) mapToPermanentCopy(paths []string) []string {
 	stable := make([]string, len(paths))
 	for i, path := range paths {
 		stable[i] = c.settled(path)

@@ -27,7 +27,7 @@ func (i *inputs) decodeList(b *model.Body, property string) (list fileList) {
 	refuseEmptyList(b, property, "a path")
 	items := b.Each(property)
 	for _, v := range items {
-		v.Text = i.relateToCwd(b, v.Text)
+		v.Text = i.makeRelativeToCwd(b, v.Text)
 		switch text, isExcluded := strings.CutPrefix(v.Text, "!"); {
 		case text == "":
 			b.RefuseAt(v.Pos, property, "the path is empty", "")

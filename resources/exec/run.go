@@ -282,7 +282,7 @@ func (c *command) relevantTexts(dir string) declared {
 		pairs[i] = p.key + "=" + p.value
 	}
 	slices.Sort(pairs)
-	return c.identifySelfDirs(declared{slices.Concat(texts, c.argv, c.inputs.listOutputTexts()), append(pairs, c.path...)})
+	return c.normalizeSelfDirs(declared{slices.Concat(texts, c.argv, c.inputs.listOutputTexts()), append(pairs, c.path...)})
 }
 
 // verdict returns why a command did not succeed, or nil.

@@ -7,9 +7,9 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// identifySelfDirs returns d with the directories of ${self.dir} as the digest of the command includes them: relative for a
+// normalizeSelfDirs returns d with the directories of ${self.dir} as the digest of the command includes them: relative for a
 // relocatable command, and otherwise as the state stores them.
-func (c *command) identifySelfDirs(d declared) declared {
+func (c *command) normalizeSelfDirs(d declared) declared {
 	dirs := c.inputs.selfDirs
 	for _, texts := range [][]string{d.command, d.environment} {
 		for n, text := range texts {
@@ -23,9 +23,9 @@ func (c *command) identifySelfDirs(d declared) declared {
 	return d
 }
 
-// relateToCwd rewrites an item of `inputs` or `generates` that begins with ${self.dir} as a relative item, if the command
+// makeRelativeToCwd rewrites an item of `inputs` or `generates` that begins with ${self.dir} as a relative item, if the command
 // runs in the project. The digests of the files include their names, which must not depend on the checkout.
-func (i *inputs) relateToCwd(b *model.Body, item string) string {
+func (i *inputs) makeRelativeToCwd(b *model.Body, item string) string {
 	dirs := b.Footprint.SelfDirs
 	path, isExcluded := strings.CutPrefix(item, "!")
 	if !dirs.Contains(path) {

@@ -101,7 +101,7 @@ func (m *runState) updateForNames(l *scope.Project, hasWalked bool) []model.Reco
 	if m.locked == nil {
 		l.Facts.MoveRefreshes(l.Whole, m.Owed, &m.Memory, l.Report.Run)
 		state.FollowRenames(l.Whole, &m.Memory)
-		m.addDeparted(l.Facts.DropLastStates(l.Whole, &m.Memory))
+		m.addRemovedCommands(l.Facts.DropLastStates(l.Whole, &m.Memory))
 		return nil
 	}
 	owed := m.Owed
@@ -112,6 +112,6 @@ func (m *runState) updateForNames(l *scope.Project, hasWalked bool) []model.Reco
 	refreshes := l.Facts.MoveRefreshes(l.Whole, owed, &m.Memory, l.Report.Run)
 	renames := state.FollowRenames(l.Whole, &m.Memory)
 	dropped := file.KeepSecretMarks(l.Whole, &m.Memory, l.Facts.DropLastStates(l.Whole, &m.Memory))
-	m.addDeparted(dropped)
+	m.addRemovedCommands(dropped)
 	return slices.Concat(refreshes, renames, marks, dropped)
 }

@@ -17,11 +17,11 @@ import (
 // maxNamedOutputs limits the length of the note on orphaned outputs.
 const maxNamedOutputs = 20
 
-// addDeparted adds the commands whose last states the records drop to m.departed.
-func (m *runState) addDeparted(dropped []model.Record) {
+// addRemovedCommands adds the commands whose last states the records drop to m.removedCommands.
+func (m *runState) addRemovedCommands(dropped []model.Record) {
 	for _, record := range dropped {
 		if strings.HasPrefix(record.ID, "exec#") {
-			m.departed = append(m.departed, record.ID)
+			m.removedCommands = append(m.removedCommands, record.ID)
 		}
 	}
 }
@@ -30,12 +30,12 @@ func (m *runState) addDeparted(dropped []model.Record) {
 // drops their last states, and the plans before it, can have the note.
 func (r *run) noteOrphanedOutputs() {
 	isRecorded := r.state.locked != nil || r.Mode == mode.Plan
-	if len(r.state.departed) == 0 || !isRecorded || r.leavesState {
+	if len(r.state.removedCommands) == 0 || !isRecorded || r.leavesState {
 		return
 	}
 	var commands, names []string
 	claims := listClaims(r.l.Whole)
-	for _, id := range slices.Compact(slices.Sorted(slices.Values(r.state.departed))) {
+	for _, id := range slices.Compact(slices.Sorted(slices.Values(r.state.removedCommands))) {
 		if paths := listOrphanedOutputs(r.l, id, claims); len(paths) > 0 {
 			commands, names = append(commands, id), append(names, nameFiles(r.l.Whole.Dir, paths)...)
 		}
@@ -61,7 +61,7 @@ func listOrphanedOutputs(l *scope.Project, id string, claims *pathClaims) []stri
 	})
 }
 
-// pathClaims are the paths that the declared resources manage or write. They include those of resources that are off.
+// pathClaims are the paths that the declared resources manage or write. They include the paths of disabled resources.
 type pathClaims struct {
 	files    map[string]bool
 	trees    map[string]bool // under `creates` or `generates`; each stands for everything below it too

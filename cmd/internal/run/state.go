@@ -31,10 +31,10 @@ type runState struct {
 	isUnlocked bool        // settle task goes on without the lock; Memory is then the state when it began to do so
 	location   model.State // of that state
 
-	lastChange  string         // see model.SavedPlan
-	nameRecords []model.Record // records from updateForNames; a refused run must not write them
-	departed    []string       // ids of the commands that have a last state, but have left the manifest
-	refusal     *model.Problem // a plan's first "apply will refuse" warning
+	lastChange      string         // see model.SavedPlan
+	nameRecords     []model.Record // records from updateForNames; a refused run must not write them
+	removedCommands []string       // ids of the commands that have a last state, but have left the manifest
+	refusal         *model.Problem // a plan's first "apply will refuse" warning
 
 	outdated *journal.Outdated // nil unless the state of the last apply was not saved
 	recovery *recovery         // nil unless `on_missing_state: refresh` applies

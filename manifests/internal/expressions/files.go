@@ -14,8 +14,8 @@ var (
 	stemOfOtherTool = model.Pattern(`\b(?:stem|splitext|patsubst|notdir|base|ext)\(|\bbasename\([^()]*,`)
 )
 
-// FindIdleFiles returns the offset of the first ${…} that calls files() but is left unevaluated, or -1.
-func FindIdleFiles(text string) (int, model.Advice) {
+// FindUnevaluatedFilesCall returns the offset of the first ${…} that calls files() but is left unevaluated, or -1.
+func FindUnevaluatedFilesCall(text string) (int, model.Advice) {
 	if !strings.Contains(text, "files(") {
 		return -1, model.Advice{}
 	}

@@ -41,9 +41,9 @@ func (s *Set) Add(l Loop) {
 	}
 }
 
-// Declare completes the latest loop, if its `for_each` is at pos. name is the position of the resource's name, and
+// SetResource completes the latest loop, if its `for_each` is at pos. name is the position of the resource's name, and
 // references are its `require` and `subscribe`, which may be nil.
-func (s *Set) Declare(pos, name model.Pos, references ...*yaml.Node) {
+func (s *Set) SetResource(pos, name model.Pos, references ...*yaml.Node) {
 	if last := len(s.loops) - 1; last >= 0 && s.loops[last].Pos == pos {
 		s.loops[last].name, s.loops[last].references = name, parseReferences(references)
 	}

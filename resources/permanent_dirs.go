@@ -11,9 +11,9 @@ import (
 // storedProperties are the properties of file, line and block whose text stays on the host.
 var storedProperties = []string{"content", "template", "jinja", "target", "line", "replace"}
 
-// withSettledDirs makes ${self.dir} in storedProperties name the host's permanent copy of the project. A plan may run in a
+// withPermanentDirs makes ${self.dir} in storedProperties name the host's permanent copy of the project. A plan may run in a
 // temporary copy, and would otherwise show changes that the apply does not make. site is nil for a local run.
-func withSettledDirs(t model.Type, site exec.Site) model.Type {
+func withPermanentDirs(t model.Type, site exec.Site) model.Type {
 	if site == nil {
 		return t
 	}
