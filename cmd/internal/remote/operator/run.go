@@ -300,11 +300,11 @@ func (c *Command) drive(ctx context.Context, run *rollout.Run, load *payload.Pay
 
 // askAbout returns the question whether to apply the plans of the waiting hosts.
 func askAbout(waiting []int, plans []runinfo.HostRun) string {
-	hosts := model.CountNoun(len(waiting), "host")
+	count := model.CountNoun(len(waiting), "host")
 	if slices.ContainsFunc(waiting, func(n int) bool { return plans[n].Undo == nil || len(plans[n].Resources) > 0 }) {
-		return "apply to " + hosts + "?"
+		return "apply to " + count + "?"
 	}
-	return "mark the run as undone on " + hosts + ", so that the next settle undo takes the run before it?"
+	return "mark the run as undone on " + count + ", so that the next settle undo takes the run before it?"
 }
 
 // planAndAsk shows all hosts' plans, prompts once, and applies them. Each host checks its apply against the plan that it
