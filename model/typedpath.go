@@ -23,6 +23,9 @@ func FindUnexpanded(path string) string {
 func (b *Body) CheckExpanded(property string, v Value) bool {
 	suggest := func(word string) string { return "write ${env." + strings.Trim(word, "${}") + "}" }
 	switch word := FindUnexpanded(v.Text); {
+	case word == "~" && !b.CCM:
+		b.RefuseAt(v.Pos, property, "~ is not expanded here", "write ${env.HOME} for the home of the user who runs settle")
+		return false
 	case strings.HasPrefix(word, "~"):
 		b.RefuseAt(v.Pos, property, word+" is not expanded here", "write the home directory out")
 		return false

@@ -347,6 +347,8 @@ func (c *command) warnOfCommands(b *model.Body) {
 func warnOfExpansion(b *model.Body, property string, v model.Value) {
 	written := v.Template()
 	switch {
+	case model.FindUnexpanded(written) == "~" && !b.CCM:
+		b.WarnAt(v.Pos, property, "~ is not expanded here", "write ${env.HOME} for the home of the user who runs settle")
 	case strings.HasPrefix(written, "~"):
 		b.WarnAt(v.Pos, property, "~ is not expanded here", "write the home directory out")
 	case hasVariable(written):

@@ -40,7 +40,7 @@ func TestDecodeReportsEveryProblem(t *testing.T) {
 		`{mode: "44"}`:                            {`mode: "44" is not a mode; write three or four octal digits in quotes, as "0644"`},
 		`{owner: "root:adm"}`:                     {`owner: owner takes no group; write owner: root and group: adm`},
 		`{owner: "root:"}`:                        {`owner: owner takes no group; write owner: root`},
-		`{path: ~/x}`:                             {`path: ~ is not expanded here; write the home directory out`},
+		`{path: ~/x}`:                             {`path: ~ is not expanded here; write ${env.HOME} for the home of the user who runs settle`},
 		`{path: /}`:                               {`path: / is not for a resource to change`},
 		`{source: https://example.com/x}`:         {`source: without a checksum only a download would tell whether the file is as declared; set checksum, or replace: false to download it only when it is missing`},
 		`{source: https://example.com/x, checksum: "` + sum + `"}`:                  nil,

@@ -27,7 +27,7 @@ func TestDecode(t *testing.T) {
 		{"two versions", "helper: x\nversion: 1\nversion_command: x", `version_command: version_command is given beside version; drop one of them`},
 		{"an inventory that is none", "helper: x\ninventory: [1]", `inventory: the inventory is a map; write facts: {name: value} under it`},
 		{"a fact in the wrong place", "helper: x\ninventory: {facts: {}, rack: 12}", `inventory: "rack" is not a key of an inventory: put it under facts`},
-		{"a home directory", "helper: x\ndirectory: ~/etc", `directory: ~ is not expanded here; write the home directory out`},
+		{"a home directory", "helper: x\ndirectory: ~/etc", `directory: ~ is not expanded here; write ${env.HOME} for the home of the user who runs settle`},
 		{"the root directory", "helper: x\ndirectory: /", `directory: the root directory is not for a server's files`},
 		{"a broken pattern", "helper: x\ncert_deny_list: ['(']", "cert_deny_list: missing closing ): `(`"},
 		{"upgrades without a command", "helper: x\nfeatures: [upgrades]\nversion_command: x", `on_upgrade: the feature upgrades needs on_upgrade; name the command that upgrades to $SETTLE_UPGRADE_VERSION`},
