@@ -17,6 +17,7 @@ import (
 	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
+	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -356,7 +357,7 @@ func loadRound(src Source, types schema.Types, keepBodies bool, rounds *outputs.
 			m.Checks = append(m.Checks, c.Check)
 		}
 	}
-	m.MissedOutputs = l.env.FileLoops().FindMissed(m.Resources)
+	m.FileLoops, m.VariableIDs = l.env.FileLoops().Resolve(m.Resources), slices.Sorted(maps.Keys(l.entries.VariableIDs))
 	l.findShared()
 	l.takeOutFacts()
 	l.addDigests()

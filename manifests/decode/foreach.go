@@ -9,6 +9,7 @@ import (
 
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/manifests/eval"
+	"github.com/settle-cm/settle/manifests/internal/expressions"
 	"github.com/settle-cm/settle/manifests/outline"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/model"
@@ -121,6 +122,26 @@ func suggestList(written string) string {
 		return fmt.Sprintf("write \"${%s}\"", written)
 	}
 	return "write its items in brackets: [a, b]"
+}
+
+// addVariableID adds a command to Entries.VariableIDs if other values may give it another name. loop is its `for_each`, or nil.
+func (d *decoder) addVariableID(item outline.Item, loop *yaml.Node) {
+	if item.Type.Name != "exec" || !value.MayHaveExpression(item.Name.Value) {
+		return
+	}
+	if loop == nil || usesOutsideValue(item.Name) || usesOutsideValue(loop) {
+		d.out.VariableIDs = entry.Put(d.out.VariableIDs, "exec#"+item.Name.Value, true)
+	}
+}
+
+// usesOutsideValue reports whether n uses any value other than the item of a loop.
+func usesOutsideValue(n *yaml.Node) bool {
+	for x := range expressions.Paths(n) {
+		if x.Root != "each" {
+			return true
+		}
+	}
+	return false
 }
 
 // addOmitted notes a resource that the manifest has on other machines, with * for the values in its name.

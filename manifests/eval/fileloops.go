@@ -10,6 +10,7 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"github.com/settle-cm/settle/manifests/internal/fileloops"
+	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/value"
 )
 
@@ -22,9 +23,24 @@ func (e *Env) FileLoops() *fileloops.Set { return &e.matcher().loops }
 // addFileLoop records the `for_each` at n, whose expression x has called files() with patterns, and returned items.
 func (e *Env) addFileLoop(f Frame, n *yaml.Node, x *value.Expr, patterns []string, items any) {
 	m, evaluations := e.matcher(), 0
-	m.loops.Add(fileloops.Loop{Pos: f.File.Pos(n), Dir: f.Dir, FindPattern: func(file string) string {
-		at := slices.IndexFunc(patterns, func(pattern string) bool { return m.lacks(f.Dir, pattern, file) })
-		if at < 0 || evaluations == maxEvaluations {
+	loop := model.FileLoop{Pos: f.File.Pos(n), Dir: f.Dir}
+	for _, pattern := range patterns {
+		base, _ := doublestar.SplitPattern(path.Clean(pattern))
+		loop.Roots = append(loop.Roots, filepath.Join(f.Dir, base))
+	}
+	indexPattern := func(file string) int {
+		return slices.IndexFunc(patterns, func(pattern string) bool { return matchesPath(f.Dir, pattern, file) })
+	}
+	loop.Matches = func(file string) bool { return indexPattern(file) >= 0 }
+	loop.ListSkipped = func() (skipped []model.SkippedPath) {
+		for _, pattern := range patterns {
+			skipped = append(skipped, m.listSkipped(f.Dir, pattern)...)
+		}
+		return skipped
+	}
+	loop.FindPattern = func(file string) string {
+		at := indexPattern(file)
+		if at < 0 || m.hasMatched(file) || evaluations == maxEvaluations {
 			return ""
 		}
 		evaluations++
@@ -37,7 +53,8 @@ func (e *Env) addFileLoop(f Frame, n *yaml.Node, x *value.Expr, patterns []strin
 			return ""
 		}
 		return patterns[at]
-	}})
+	}
+	m.loops.Add(loop)
 }
 
 // countItems returns the number of different items in the value of a `for_each`.
@@ -53,19 +70,23 @@ func countItems(v any) int {
 	return len(different)
 }
 
-// lacks reports whether a pattern that Match has accepted matches the absolute path file, but has not found it. Call it
-// only after all loops are evaluated.
-func (m *globMatcher) lacks(dir, pattern, file string) bool {
+// matchesPath reports whether a pattern that Match has accepted matches the absolute path file.
+func matchesPath(dir, pattern, file string) bool {
 	base, rest := doublestar.SplitPattern(path.Clean(pattern))
 	name, isBelow := strings.CutPrefix(file, filepath.Join(dir, base)+"/")
-	if !isBelow || !matchesName(rest, name) {
-		return false
-	}
+	return isBelow && matchesName(rest, name)
+}
+
+// hasMatched reports whether any pattern has matched an absolute path, or a file below it. Call it only after all loops are
+// evaluated.
+func (m *globMatcher) hasMatched(file string) bool {
 	if m.isMatched == nil {
 		m.isMatched = make(map[string]bool, len(m.Matched))
 		for _, matched := range m.Matched {
-			m.isMatched[matched] = true
+			for ; !m.isMatched[matched]; matched = filepath.Dir(matched) {
+				m.isMatched[matched] = true
+			}
 		}
 	}
-	return !m.isMatched[file]
+	return m.isMatched[file]
 }

@@ -26,7 +26,8 @@ type globMatcher struct {
 	loops     fileloops.Set
 	patterns  []string        // passed to Match by the current `for_each`
 	assumed   string          // the absolute path of a missing file that Match includes; see addFileLoop
-	isMatched map[string]bool // Matched as a set; built by lacks
+	isMatched map[string]bool // Matched and their parent directories; built by hasMatched
+	excluded  string          // a match that the current `for_each` seems meant to exclude; see findExclusion
 }
 
 // Match returns the sorted files that match pattern. Both are relative to dir. An empty result is an error unless

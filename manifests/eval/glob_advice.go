@@ -31,13 +31,31 @@ func adviseOnNoMatch(base, rest string, names []string) string {
 
 // suggestHidden returns what to write in place of a pattern that has skipped the hidden file name.
 func suggestHidden(base, rest, name string) string {
-	dir, last := path.Split(rest)
-	dotted := dir + "." + last
-	if last == "**" || strings.HasSuffix(rest, "**/*") {
-		dotted = strings.TrimSuffix(rest, "/*") + "/.*/**" // hidden files, and the files in hidden directories
-	}
-	if matchesName(dotted, name) {
+	if dotted := addDot(rest); matchesName(dotted, name) {
 		return fmt.Sprintf("write %q", path.Join(base, dotted))
 	}
 	return `write a pattern such as ".*/**", or list the files in brackets`
+}
+
+// addDot returns the pattern for the hidden names that pattern skips.
+func addDot(pattern string) string {
+	dir, last := path.Split(pattern)
+	if last == "**" || strings.HasSuffix(pattern, "**/*") {
+		return strings.TrimSuffix(pattern, "/*") + "/.*/**" // hidden files, and the files in hidden directories
+	}
+	return dir + "." + last
+}
+
+// findExclusion sets m.excluded to a matched path that an item of the unused fallback of files() names.
+func (m *globMatcher) findExclusion(paths []string, fallback []any) {
+	for _, item := range fallback {
+		text, _ := item.(string)
+		pattern := strings.TrimPrefix(text, "!")
+		for _, file := range paths {
+			if file == pattern || doublestar.MatchUnvalidated(pattern, file) || doublestar.MatchUnvalidated(pattern, path.Base(file)) {
+				m.excluded = file
+				return
+			}
+		}
+	}
 }

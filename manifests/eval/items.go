@@ -1,6 +1,7 @@
 package eval
 
 import (
+	"fmt"
 	"strings"
 
 	"gopkg.in/yaml.v3"
@@ -18,19 +19,36 @@ func (e *Env) EvaluateItems(f Frame, n *yaml.Node) (any, Found, bool) {
 	var x *value.Expr
 	if text := strings.TrimSpace(parse.Target(n).Value); strings.Contains(text, "files(") && callOfFiles().MatchString(text) && !e.ccm && !f.File.IsJinja {
 		x = value.ScanWhole(text, model.ReadsOutputs.In(e.edition))
+		if x == nil && strings.Contains(f.File.Text.CommentBehind(n.Line, n.Column, n.Value), "}") {
+			p := f.Problem(f.File.Pos(n), `" #" begins a YAML comment, which cuts off the expression`, "put the whole value in single quotes")
+			return nil, Found{Missing: []model.Problem{p}}, false
+		}
 	}
 	if x == nil {
 		return e.Evaluate(f, n)
 	}
 	var found Found
 	f.listsFiles = true
-	e.matcher().patterns = nil
+	e.matcher().patterns, e.matcher().excluded = nil, ""
 	v, ok := e.compute(f, n, x, &found)
 	if ok {
 		e.addFileLoop(f, n, x, e.matcher().patterns, v)
+		e.noteExclusion(f, n)
 	}
 	ok = ok && e.put(f, n, value.Part{Text: x.Text, Expr: x}, v, &found)
 	return v, e.finish(f, found), ok
+}
+
+// noteExclusion adds a note if the `for_each` at n seems to use the second argument of files() to exclude files.
+func (e *Env) noteExclusion(f Frame, n *yaml.Node) {
+	file := e.matcher().excluded
+	if file == "" {
+		return
+	}
+	e.sink.Note(f.Problem(f.File.Pos(n),
+		"the second argument of files does not exclude "+file+": it is the result if nothing matches",
+		fmt.Sprintf("to exclude the file, write filter(files(PATTERN), # not in [%q]), and put the whole value in single quotes; ", file)+
+			fmt.Sprintf("to include it always, write uniq(concat(files(PATTERN, []), [%q]))", file)))
 }
 
 // matchFiles returns the implementation of files() for the frame's directory.

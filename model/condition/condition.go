@@ -151,7 +151,7 @@ func compileChecked(checker *checker, options []expr.Option) (*program, error) {
 		options = append(options, functionOptions()...)
 	}
 	if checker.names.Files != nil {
-		options = append(options, filesOption(checker.names.Files))
+		options = append(options, filesOption(checker.names.Files, checker.names.UnusedFallback))
 	}
 	if checker.joins {
 		options = append(options, joinOption())

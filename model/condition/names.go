@@ -41,6 +41,8 @@ type Names struct {
 	// Files returns the files that match a pattern. If Files is nil, expressions cannot call files(). If it is set, Cache
 	// must be nil.
 	Files func(pattern string, mayBeEmpty bool) ([]string, *model.Advice)
+	// UnusedFallback receives the matches and the second argument of a call of files() that has both. It may be nil.
+	UnusedFallback func(paths []string, fallback []any)
 	// CheckJinja validates the NAME in a jinja.NAME call. If CheckJinja is nil, such calls are rejected.
 	CheckJinja func(name string) *model.Advice
 

@@ -19,7 +19,7 @@ type Memory struct {
 	Load func() []byte
 	// Secrets returns the values that Encode must not contain, even as part of a path. It may be nil.
 	Secrets func() []string
-	// Dir is the absolute directory of the manifest. ListOutputs needs it.
+	// Dir is the absolute directory of the manifest. ListOutputs and ListInputs need it.
 	Dir string
 
 	mu      sync.Mutex

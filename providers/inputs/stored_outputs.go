@@ -1,13 +1,15 @@
 package inputs
 
 import (
+	"context"
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 )
 
-// dirSuffix follows the id of a command in the key of the directory in which its stored outputs start. There is no such key
-// if that directory is Memory.Dir.
+// dirSuffix follows the id of a command in the key of the directory in which its stored outputs start. settle 0.10 did not
+// store it.
 const dirSuffix = outputsSuffix + "\x00dir"
 
 // rememberDir stores the directory of a query for outputs. Within Memory.Dir it is stored as a relative path, so that it
@@ -20,29 +22,43 @@ func (m *Memory) rememberDir(q *Query) {
 	if relative, err := filepath.Rel(m.Dir, dir); err == nil && filepath.IsLocal(relative) {
 		dir = relative
 	}
-	if dir == "." {
-		dir = ""
-	}
 	if slices.ContainsFunc(m.listSecretForms(), func(form string) bool { return strings.Contains(dir, form) }) {
 		dir = secretMark
 	}
 	m.remember(q.ID+dirSuffix, dir)
 }
 
-// ListOutputs returns the absolute paths of the outputs at the last success of a command. It omits paths that had a secret.
-func (m *Memory) ListOutputs(id string) (paths []string) {
-	dir := m.recall(id + dirSuffix)
-	if !filepath.IsAbs(dir) {
-		dir = filepath.Join(m.Dir, dir)
-	}
-	l, _ := decodeList(m.recall(id + outputsSuffix)) // a damaged list counts as empty
-	for _, path := range l.listPaths() {
-		if !filepath.IsAbs(path) {
-			path = filepath.Join(dir, path)
-		}
-		if !strings.Contains(path, secretMark) {
-			paths = append(paths, filepath.Clean(path))
+// ListOutputs returns the absolute paths of the outputs that still have their content from the last success of a command.
+// key is the Query.Key of that success.
+func (m *Memory) ListOutputs(ctx context.Context, id string, key []byte) (paths []string) {
+	r := reader{now: time.Now(), key: key}
+	for _, stored := range m.listStored(id, id+outputsSuffix) {
+		current := file{path: stored.path}
+		if err := r.readFile(ctx, &current, &stored); err == nil && current.state == isFile && current.sum == stored.sum {
+			paths = append(paths, stored.path)
 		}
 	}
 	return paths
+}
+
+// ListInputs returns the absolute paths of the inputs at the last success of a command that has outputs.
+func (m *Memory) ListInputs(id string) []string {
+	return (&list{files: m.listStored(id, id)}).listPaths()
+}
+
+// listStored returns the files under a key of the command id, with absolute paths. It omits the paths that had a secret,
+// and relative paths whose directory is unknown.
+func (m *Memory) listStored(id, key string) (files []file) {
+	dir := m.recall(id + dirSuffix)
+	l, _ := decodeList(m.recall(key)) // a damaged list counts as empty
+	for _, f := range l.files {
+		if dir == "" && !filepath.IsAbs(f.path) {
+			continue
+		}
+		if f.path = absolute(absolute(m.Dir, dir), f.path); !strings.Contains(f.path, secretMark) {
+			f.path = filepath.Clean(f.path)
+			files = append(files, f)
+		}
+	}
+	return files
 }

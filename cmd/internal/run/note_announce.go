@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -26,8 +27,12 @@ func (r *run) addControllerNotes() {
 }
 
 // announceOnce makes --quiet print each warning with a OnceKey until an apply has reported it, so that a timer sends one mail.
-func (r *run) announceOnce() error {
+// It also stores otherKeys, which belong to notes that no later run prints.
+func (r *run) announceOnce(otherKeys []string) error {
 	warnings := groupByOnceKey(&r.l.Report)
+	for _, key := range otherKeys {
+		warnings[key] = []*model.Problem{}
+	}
 	if len(warnings) == 0 {
 		return nil
 	}
@@ -43,6 +48,11 @@ func (r *run) announceOnce() error {
 	absent := slices.DeleteFunc(announced, func(key string) bool { return warnings[key] != nil })
 	absent = absent[max(0, len(absent)-maxAbsentKeys):]
 	return r.state.locked.SaveAnnounced(append(absent, slices.Sorted(maps.Keys(warnings))...))
+}
+
+// mayNoteOnce reports whether the run may have a note that only one apply prints: it writes the state, or is a plan.
+func (r *run) mayNoteOnce() bool {
+	return (r.state.locked != nil || r.Mode == mode.Plan) && !r.leavesState
 }
 
 // groupByOnceKey returns the warnings that have a OnceKey, by a digest of that key and the resource's id.

@@ -2,51 +2,141 @@ package run
 
 import (
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/disk"
 )
+
+// missedOutput is a file that a loop over files() lacks, because a command creates it after the manifest has loaded.
+type missedOutput struct {
+	path    string // absolute
+	pattern string // as passed to files()
+	command string // its id
+}
 
 // noteMissedOutputs adds a note for each selected loop over files() that lacks a file which this run creates. The next apply
 // finds the file, so it has no note.
 func (r *run) noteMissedOutputs() {
-	missed := slices.DeleteFunc(slices.Clone(r.l.Whole.MissedOutputs), func(m model.MissedOutput) bool { return !r.createsForLoop(m) })
-	for len(missed) > 0 {
-		first := missed[0]
-		var paths, commands []string
-		for len(missed) > 0 && missed[0].Pos == first.Pos {
-			paths, commands, missed = append(paths, missed[0].Path), append(commands, missed[0].Command), missed[1:]
+	for _, loop := range r.l.Whole.FileLoops {
+		if len(loop.Commands) == 0 || !r.selectsLoop(&loop) {
+			continue
 		}
-		commands = slices.Compact(commands)
-		advice := model.Advice{
-			Message: fmt.Sprintf("for_each: this run's loop lacks %s, because files() lists what exists before %s runs",
-				model.ListPaths(paths), model.ListPaths(commands)),
-			Suggestion: fmt.Sprintf("the next run includes it; to include it at once, write ${uniq(concat(files(%q, []), [%q]))}", first.Pattern, first.Path),
+		find := findCreatedFiles
+		if r.Mode == mode.Plan {
+			find = findPlannedFiles
 		}
-		if len(commands) > 1 {
-			advice.Suggestion = "the next run includes them; to include them at once, loop over the same items as those commands"
+		missed := find(&loop, r.listActingCommands(loop.Commands))
+		if len(missed) == 0 {
+			continue
 		}
-		r.l.Report.Warnings = append(r.l.Report.Warnings, model.Problem{Pos: first.Pos, Advice: advice, Note: true, OnceKey: "missed " + first.Path})
+		note := newMissedNote(&loop, missed)
+		isSame := func(other model.Problem) bool { return other.Pos == note.Pos && other.OnceKey == note.OnceKey }
+		if !slices.ContainsFunc(r.l.Report.Warnings, isSame) { // a file may be decoded several times
+			r.l.Report.Warnings = append(r.l.Report.Warnings, note)
+		}
 	}
 }
 
-// createsForLoop reports whether the run has selected the loop, and creates the file that the loop lacks.
-func (r *run) createsForLoop(m model.MissedOutput) bool {
-	find := func(id string) int {
-		return slices.IndexFunc(r.results, func(o model.Result) bool { return o.ID == id })
+// selectsLoop reports whether the run includes the loop. Only a whole run includes a loop without items.
+func (r *run) selectsLoop(loop *model.FileLoop) bool {
+	if loop.Item == "" {
+		return r.Task == nil && r.Selection.SelectsAll()
 	}
-	command := find(m.Command)
-	isSelected := find(m.Item) >= 0 || m.Item == "" && r.Task == nil && r.Selection.SelectsAll()
-	if command < 0 || !isSelected {
-		return false
+	return slices.ContainsFunc(r.results, func(o model.Result) bool { return o.ID == loop.Item })
+}
+
+// listActingCommands returns the commands among ids that have run or, in a plan, would run.
+func (r *run) listActingCommands(ids []string) (commands []*model.Resource) {
+	acts, isWanted := map[string]bool{}, map[string]bool{}
+	for n := range r.results {
+		if o := &r.results[n]; o.Acted || r.Mode == mode.Plan && o.Status.IsDue() {
+			acts[o.ID] = true
+		}
 	}
-	if r.Mode == mode.Plan { // a pattern such as dir/* also matches a path that will be a directory
-		return r.results[command].Status.IsDue() && !strings.HasSuffix(m.Pattern, "*")
+	for _, id := range ids {
+		isWanted[id] = acts[id]
 	}
-	info, err := os.Stat(filepath.Join(m.Dir, m.Path))
-	return r.results[command].Acted && err == nil && !info.IsDir()
+	for n := range r.l.Whole.Resources {
+		if command := &r.l.Whole.Resources[n]; isWanted[command.ID()] {
+			commands = append(commands, command)
+		}
+	}
+	return commands
+}
+
+// findPlannedFiles returns the missed outputs that a plan can predict: the paths without a wildcard.
+func findPlannedFiles(loop *model.FileLoop, commands []*model.Resource) (missed []missedOutput) {
+	for _, command := range commands {
+		paths := slices.Clone(listCreates(command))
+		if generates := command.Footprint.Generates; generates != nil {
+			for _, p := range generates.Include {
+				if p.Rest == "" {
+					paths = append(paths, p.Base)
+				}
+			}
+		}
+		for _, path := range paths {
+			// A pattern such as dir/* also matches a path that will be a directory.
+			if pattern := loop.FindPattern(path); pattern != "" && !strings.HasSuffix(pattern, "*") {
+				missed = append(missed, missedOutput{path, pattern, command.ID()})
+			}
+		}
+	}
+	return missed
+}
+
+// findCreatedFiles lists the directories of the loop again, and returns the new files that are outputs of the commands.
+func findCreatedFiles(loop *model.FileLoop, commands []*model.Resource) (missed []missedOutput) {
+	if len(commands) == 0 {
+		return nil
+	}
+	for _, root := range slices.Compact(slices.Sorted(slices.Values(loop.Roots))) {
+		_ = fs.WalkDir(os.DirFS(root), ".", func(name string, d fs.DirEntry, err error) error {
+			path := filepath.Join(root, name)
+			if err != nil || d.IsDir() || slices.ContainsFunc(missed, func(m missedOutput) bool { return m.path == path }) {
+				return nil //nolint:nilerr // an unreadable directory only shortens the note
+			}
+			if pattern := loop.FindPattern(path); pattern != "" {
+				if at := slices.IndexFunc(commands, func(c *model.Resource) bool { return hasOutput(c, path) }); at >= 0 {
+					missed = append(missed, missedOutput{path, pattern, commands[at].ID()})
+				}
+			}
+			return nil
+		})
+	}
+	return missed
+}
+
+// hasOutput reports whether the `creates` or `generates` of a command covers a file.
+func hasOutput(command *model.Resource, path string) bool {
+	return command.Footprint.Generates.Contains(path, false) ||
+		slices.ContainsFunc(listCreates(command), func(created string) bool { return disk.IsWithin(path, created) })
+}
+
+func newMissedNote(loop *model.FileLoop, missed []missedOutput) model.Problem {
+	var paths, quoted, commands []string
+	for _, m := range missed {
+		path, _ := filepath.Rel(loop.Dir, m.path) // both are absolute
+		paths, quoted = append(paths, path), append(quoted, strconv.Quote(path))
+		if !slices.Contains(commands, m.command) {
+			commands = append(commands, m.command)
+		}
+	}
+	advice := model.Advice{
+		Message: fmt.Sprintf("for_each: this run's loop lacks %s, because files() lists what exists before %s runs",
+			model.ListPaths(paths), model.ListPaths(commands)),
+		Suggestion: fmt.Sprintf("the next run includes it; to include it at once, replace files(…) by uniq(concat(files(%q, []), [%s]))",
+			missed[0].pattern, strings.Join(quoted, ", ")),
+	}
+	if len(commands) > 1 {
+		advice.Suggestion = "the next run includes them; to include them at once, loop over the same items as those commands"
+	}
+	return model.Problem{Pos: loop.Pos, Advice: advice, Note: true, OnceKey: "missed " + paths[0]}
 }

@@ -1,12 +1,11 @@
-// Package fileloops finds the files that a loop over files() lacks, because a command on which the loop depends has yet to
-// create them. files() lists a directory while the manifest loads, which is before any command runs.
+// Package fileloops finds the commands on which a loop over files() depends. files() lists a directory while the manifest
+// loads, so the loop lacks a file that such a command creates.
 //
-// The packages eval and decode record the loops in a [Set], and manifests then calls [Set.FindMissed].
+// The packages eval and decode record the loops in a [Set], and manifests then calls [Set.Resolve].
 package fileloops
 
 import (
 	"maps"
-	"path/filepath"
 	"slices"
 
 	"gopkg.in/yaml.v3"
@@ -19,25 +18,21 @@ import (
 // maxLoops limits the work, because each loop is compared with each output.
 const maxLoops = 200
 
-// Loop is a `for_each` that calls files().
-type Loop struct {
-	Pos model.Pos // of the `for_each`
-	Dir string    // absolute; where its patterns start
-
-	// FindPattern returns the pattern through which a missing file would add an item to the loop, or "". path is absolute.
-	FindPattern func(path string) string
+// loop is a `for_each` that calls files().
+type loop struct {
+	model.FileLoop
 
 	name       model.Pos   // the position that all resources of the loop have; zero for an include
 	references []model.Ref // under `require` and `subscribe`, with * for each value
 }
 
 // Set has the loops of one load. The zero value is empty.
-type Set struct{ loops []Loop }
+type Set struct{ loops []loop }
 
 // Add records a loop.
-func (s *Set) Add(l Loop) {
+func (s *Set) Add(l model.FileLoop) {
 	if len(s.loops) < maxLoops {
-		s.loops = append(s.loops, l)
+		s.loops = append(s.loops, loop{FileLoop: l})
 	}
 }
 
@@ -62,37 +57,24 @@ func parseReferences(nodes []*yaml.Node) (refs []model.Ref) {
 	return refs
 }
 
-// FindMissed returns the missing paths under `creates` and `generates` that would add an item to a loop which depends on their
-// command. The dependencies of the resources must be resolved.
-func (s *Set) FindMissed(resources []model.Resource) (missed []model.MissedOutput) {
-	for i := range s.loops {
-		for _, m := range s.loops[i].findMissed(resources) {
-			if !slices.Contains(missed, m) { // a file may be decoded several times
-				missed = append(missed, m)
+// Resolve returns the loops with their Item and Commands. The dependencies of the resources must be resolved.
+func (s *Set) Resolve(resources []model.Resource) (loops []model.FileLoop) {
+	for _, l := range s.loops {
+		var dependencies []int
+		l.Item, dependencies = l.listDependencies(resources)
+		for _, n := range dependencies {
+			if r := &resources[n]; r.Footprint.Creates != nil || r.Footprint.Generates != nil {
+				l.Commands = append(l.Commands, r.ID())
 			}
 		}
+		loops = append(loops, l.FileLoop)
 	}
-	return missed
-}
-
-func (l *Loop) findMissed(resources []model.Resource) (missed []model.MissedOutput) {
-	item, dependencies := l.listDependencies(resources)
-	for _, n := range dependencies {
-		for _, path := range listOutputs(&resources[n]) {
-			if pattern := l.FindPattern(path); pattern != "" {
-				relative, _ := filepath.Rel(l.Dir, path) // both are absolute
-				missed = append(missed, model.MissedOutput{
-					Pos: l.Pos, Pattern: pattern, Dir: l.Dir, Path: relative, Command: resources[n].ID(), Item: item,
-				})
-			}
-		}
-	}
-	return missed
+	return loops
 }
 
 // listDependencies returns the id of a resource of the loop, and the indexes of the resources on which the loop depends, also
 // indirectly. If the loop has no items, its references stand for its dependencies.
-func (l *Loop) listDependencies(resources []model.Resource) (item string, dependencies []int) {
+func (l *loop) listDependencies(resources []model.Resource) (item string, dependencies []int) {
 	var queue []int
 	isListed := map[int]bool{}
 	add := func(n int) {
@@ -126,24 +108,9 @@ func (l *Loop) listDependencies(resources []model.Resource) (item string, depend
 	return item, slices.Sorted(maps.Keys(isListed))
 }
 
-func (l *Loop) refersTo(r *model.Resource) bool {
+func (l *loop) refersTo(r *model.Resource) bool {
 	alias := model.Ref{Type: r.Type, Name: r.Alias}
 	return slices.ContainsFunc(l.references, func(ref model.Ref) bool {
 		return ref == r.Ref || ref == alias || patterns.Matches(ref, r.Ref)
 	})
-}
-
-// listOutputs returns the absolute paths under `creates` and `generates` of a command, without the patterns.
-func listOutputs(r *model.Resource) (paths []string) {
-	if r.Footprint.Creates != nil {
-		paths = slices.Clone(r.Footprint.Creates.List())
-	}
-	if r.Footprint.Generates != nil {
-		for _, p := range r.Footprint.Generates.Include {
-			if p.Rest == "" {
-				paths = append(paths, p.Base)
-			}
-		}
-	}
-	return paths
 }

@@ -1,0 +1,25 @@
+package model
+
+// FileLoop is a `for_each` that calls files(). A run uses it to name the files that the loop lacks. Its functions take
+// absolute paths, read no disk, and are not safe for concurrent use.
+type FileLoop struct {
+	Pos               // of the `for_each`
+	Dir      string   // absolute; the directory of the file that has the loop
+	Roots    []string // absolute; the directories that its patterns search
+	Item     string   // id of a resource of the loop; "" if the loop has no items
+	Commands []string // ids of the commands with `creates` or `generates` on which the loop depends, also indirectly
+
+	// Matches reports whether a pattern of the loop matches path, which need not exist.
+	Matches func(path string) bool
+	// FindPattern returns the pattern through which a file that was missing during the load would add an item, or "".
+	FindPattern func(path string) string
+	// ListSkipped returns the hidden files and the directories that a pattern has skipped, and no other pattern has matched.
+	ListSkipped func() []SkippedPath
+}
+
+// SkippedPath is a hidden file or a directory that a pattern of files() has skipped.
+type SkippedPath struct {
+	Path    string // relative to FileLoop.Dir; a directory ends with a slash
+	Pattern string // as passed to files()
+	Wider   string // a pattern that matches the file, or files in the directory
+}
