@@ -6,6 +6,7 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"github.com/settle-cm/settle/manifests/eval"
+	"github.com/settle-cm/settle/manifests/internal/digests"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/model"
 )
@@ -56,11 +57,12 @@ func (d *decoder) digestUnevaluated(frame eval.Frame, properties *yaml.Node, def
 	for _, key := range []string{"description", "tags", "interactive", "concurrent"} { // they do not change what is deployed
 		delete(written, key)
 	}
+	delete(written, "for_each") // the digest has the item instead
 	templatePaths := map[string]string{}
 	for _, key := range []string{"template", "jinja"} {
 		if n := written[key]; n != nil && parse.Target(n).Kind == yaml.ScalarNode {
 			templatePaths[key] = d.nameAsFarAsKnown(frame.In(key), parse.Target(n)).Text
 		}
 	}
-	return d.env.DigestUnevaluated(frame, written, templatePaths, d.Secrets)
+	return d.env.DigestUnevaluated(frame, digests.Declaration{Properties: written, Templates: templatePaths, Secrets: d.Secrets})
 }

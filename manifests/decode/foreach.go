@@ -9,6 +9,7 @@ import (
 
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/manifests/eval"
+	"github.com/settle-cm/settle/manifests/internal/digests"
 	"github.com/settle-cm/settle/manifests/internal/expressions"
 	"github.com/settle-cm/settle/manifests/outline"
 	"github.com/settle-cm/settle/manifests/parse"
@@ -92,6 +93,7 @@ func evaluateItems(env *eval.Env, frame eval.Frame, n *yaml.Node, isOff func() b
 		}
 	}
 	if ok {
+		env.DigestLoop(frame, digests.Declaration{Properties: map[string]*yaml.Node{"for_each": n}}, items)
 		return items, found.After, true
 	}
 	if isOff() {

@@ -1,6 +1,7 @@
 package eval
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -14,10 +15,12 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// variableReference matches var.NAME in an expression or a condition. In Jinja, every word may name a variable.
+// variableReference matches var.NAME in an expression or a condition, and the keys that follow it. In Jinja, every word may name
+// a variable. outsideReference matches a value that may differ in every run.
 var (
-	variableReference = model.Pattern(`\bvar(?:\??\.|\[["'])([\w-]+)`)
-	jinjaReference    = model.Pattern(`(\w+)`)
+	variableReference = model.Pattern(`\bvar(?:\??\.|\[["'])([\w-]+)((?:\.[\w-]+)*)`)
+	jinjaReference    = model.Pattern(`(\w+)()`)
+	outsideReference  = model.Pattern(`\b(?:env|host|output)\b[.?[]|\bself\.dir\b`)
 )
 
 // unevaluatedDigest collects the text of a declaration, and the definitions of the variables that the text names.
@@ -25,25 +28,46 @@ type unevaluatedDigest struct {
 	digests.Builder
 	env     *Env
 	secrets []string
-	seen    map[*variable]bool
+	seen    map[variablePath]bool
+
+	usesOutside bool // the text uses a secret, or matches outsideReference
 }
 
-// DigestUnevaluated returns model.Resource.Unevaluated for the properties of a declaration. It evaluates no expression, so the
-// result does not depend on `env.`, on facts or on `${self.dir}`. templatePaths has the evaluated `template` and `jinja`.
-// secrets are the names under the key `secrets`.
-func (e *Env) DigestUnevaluated(f Frame, properties map[string]*yaml.Node, templatePaths map[string]string, secrets []string) model.Digest {
-	w := &unevaluatedDigest{env: e, secrets: secrets, seen: map[*variable]bool{}}
-	for _, name := range slices.Sorted(maps.Keys(properties)) {
+// variablePath is a variable and the keys after its name, such as ".api".
+type variablePath struct {
+	variable *variable
+	keys     string
+}
+
+// DigestUnevaluated returns model.Resource.Unevaluated for a declaration. It evaluates no expression, so the result does not
+// depend on `env.`, on facts or on `${self.dir}`.
+func (e *Env) DigestUnevaluated(f Frame, declared digests.Declaration) model.Digest {
+	w := &unevaluatedDigest{env: e, secrets: declared.Secrets, seen: map[variablePath]bool{}}
+	for _, name := range slices.Sorted(maps.Keys(declared.Properties)) {
 		w.Add(name)
-		w.addNode(f, properties[name])
+		w.addNode(f, declared.Properties[name])
 	}
-	for _, name := range slices.Sorted(maps.Keys(templatePaths)) {
-		abs, _ := templates.Locate(f.File, f.Dir, e.locateTemplate(f.In(name), templatePaths[name]))
+	for _, name := range slices.Sorted(maps.Keys(declared.Templates)) {
+		abs, _ := templates.Locate(f.File, f.Dir, e.locateTemplate(f.In(name), declared.Templates[name]))
 		if text, err := e.files.Read(abs); err == nil { // the resource reports the error
 			w.addText(f, string(text), name == "jinja")
 		}
 	}
 	return w.Finish()
+}
+
+// DigestLoop gives the items of a loop a digest of its `for_each`, if that uses a secret, `env.` or a fact. DigestUnevaluated
+// then uses this digest in place of an item's value. declared has only that property.
+func (e *Env) DigestLoop(f Frame, declared digests.Declaration, items []Item) {
+	w := &unevaluatedDigest{env: e, seen: map[variablePath]bool{}}
+	w.addNode(f, declared.Properties["for_each"])
+	if !w.usesOutside {
+		return
+	}
+	loop := w.Finish()
+	for n := range items {
+		items[n].loop = loop
+	}
 }
 
 // addNode adds a node, without the values of the environment variables that `secrets` names.
@@ -75,33 +99,72 @@ func (w *unevaluatedDigest) addText(f Frame, text string, isJinja bool) {
 	reference := variableReference
 	if isJinja {
 		reference = jinjaReference
+	} else if !strings.Contains(text, ".") && !strings.Contains(text, "[") { // most texts name nothing
+		return
+	}
+	w.usesOutside = w.usesOutside || outsideReference().MatchString(text)
+	if f.Item != nil && (isJinja || strings.Contains(text, "each.")) {
+		w.addItem(f)
 	}
 	for _, match := range reference().FindAllStringSubmatch(text, -1) {
 		first, _, _ := strings.Cut(match[1], "-") // the dash may be a minus sign
-		v := w.env.vars.find(f.Scope, match[1])
-		if v == nil {
-			v = w.env.vars.find(f.Scope, first)
-		}
-		w.addVariable(f, v)
+		v := cmp.Or(w.env.vars.find(f.Scope, match[1]), w.env.vars.find(f.Scope, first))
+		w.addVariable(f, variablePath{v, match[2]})
 	}
 }
 
-// addVariable adds the given value of v, or else its definition. It adds nothing for a secret, or if v is nil.
-func (w *unevaluatedDigest) addVariable(f Frame, v *variable) {
-	if v == nil || w.seen[v] || v.secret || v.isListed || v.isInVault || v.hasCiphertext() {
+// addItem adds the item of the enclosing loop. The other items do not count, because each may be a deployment of its own.
+func (w *unevaluatedDigest) addItem(f Frame) {
+	if f.Item.loop != (model.Digest{}) {
+		w.usesOutside = true
+		w.Add(string(f.Item.loop[:]))
+	} else if !f.Item.Unknown {
+		w.addValue(f, f.Item.Value)
+	}
+}
+
+func (w *unevaluatedDigest) addValue(f Frame, v any) {
+	text := value.JSON(v)
+	if len(f.Dir) > 1 { // as after --var dir=$PWD
+		text = strings.ReplaceAll(text, f.Dir, "\x00")
+	}
+	w.Add(text)
+}
+
+// addVariable adds the given value of a variable, or else its definition. Of a map, it adds only what the keys lead to. It adds
+// nothing for a secret, or if the variable is nil.
+func (w *unevaluatedDigest) addVariable(f Frame, path variablePath) {
+	v, keys := path.variable, strings.Split(path.keys, ".")[1:]
+	if v == nil || w.seen[path] {
 		return
 	}
-	w.seen[v] = true
-	w.addVariable(f, v.from)
+	if w.seen[path] = true; v.secret || v.isListed || v.isInVault || v.hasCiphertext() {
+		w.usesOutside = true
+		return
+	}
+	w.addVariable(f, variablePath{v.from, path.keys})
 	if v.given.value != nil {
-		w.Add(strings.ReplaceAll(value.JSON(v.given.value), f.Dir, "\x00")) // as after --var dir=$PWD
+		found, _ := value.At(v.given.value, keys)
+		w.addValue(f, found)
 		return
 	}
 	for _, source := range v.sources() {
 		if !source.secret {
 			defining := v.frame(source.file)
 			defining.Dir = f.Dir
-			w.addNode(defining, source.node)
+			w.addNode(defining, followKeys(source.node, keys))
 		}
 	}
+}
+
+// followKeys follows keys from n as long as it finds maps. If a map lacks the key, it returns that map, because the key may end
+// in a minus sign and a number.
+func followKeys(n *yaml.Node, keys []string) *yaml.Node {
+	for _, key := range keys {
+		if parse.Target(n).Kind != yaml.MappingNode || parse.Lookup(parse.Target(n), key) == nil {
+			break
+		}
+		n = parse.Lookup(parse.Target(n), key)
+	}
+	return n
 }

@@ -317,6 +317,8 @@ type Item struct {
 	Value   any
 	Unknown bool   // the for_each could not be evaluated, so what needs its items is not reported
 	unread  string // of an Unknown item: the ids of the facts that the for_each waits for, one on each line
+
+	loop model.Digest // see DigestLoop
 }
 
 // roleDefault is the origin of a default that stands in a file of Ansible.

@@ -16,29 +16,41 @@ func (r *run) noteChosenRun(record *undo.Record, q *UndoRequest) {
 		r.scope.Note("this undo skips run "+model.ListPaths(skipped)+", which has nothing to restore", "")
 	}
 	if newer := record.UndoneBefore(); newer != "" && !q.IsAutomatic {
-		r.scope.Alert("settle has already rolled back the newer run "+newer+", so this undo goes back one more run", "")
+		r.scope.Alert("the newer run "+newer+" is already rolled back, so this undo goes back one more run", "")
 	}
 }
 
 // reportUnverifiedRelease reports that a finished settle undo may not have ended on a release that has passed its health
-// checks. Under `hold: release`, that fails the undo. isEmpty is set if the undo has restored nothing.
-func (r *run) reportUnverifiedRelease(record *undo.Record, isEmpty bool) {
+// checks. Under `hold: release`, that fails the undo.
+func (r *run) reportUnverifiedRelease(record *undo.Record, order undo.Order, results []model.Result) {
 	if r.Mode == mode.Plan || r.end.Refused != nil {
 		return
 	}
-	partly, failed := record.ListPartlyUndone(), record.ListFailedBefore()
+	partly, failed, kept := record.ListPartlyUndone(), record.ListFailedBefore(), listKeptCommands(results)
 	const isPartial = " has run more often than its undo, so a release that has passed no check may be live"
 	switch {
 	case !record.FollowsReleaseRule() && partly != nil:
 		r.scope.Alert(model.ListPaths(partly)+isPartial, "if its undo command goes back one release, run that command again yourself")
 	case !record.FollowsReleaseRule():
-	case isEmpty:
+	case hasRestoredNothing(order, results):
 		r.end.Refused = exit.Refuse(exit.Failed, "nothing of run %s was rolled back", record.Run())
+	case kept != nil:
+		r.end.Refused = exit.Refuse(exit.Failed, "the undo command of %s has not run, so its release is still live", model.ListPaths(kept))
 	case partly != nil:
 		r.end.Refused = exit.Refuse(exit.Failed, "%s%s; another settle undo goes back one more release", model.ListPaths(partly), isPartial)
 	case failed != nil:
 		r.end.Refused = exit.Refuse(exit.Failed, "run %s is rolled back, but %s did not pass before that run either", record.Run(), model.ListPaths(failed))
 	}
+}
+
+// listKeptCommands returns the ids of the commands whose rollback step could not start, as when its directory is gone.
+func listKeptCommands(results []model.Result) (ids []string) {
+	for n := range results {
+		if o := &results[n]; o.Keep != "" && health.HasCommand([]string{o.ID}) {
+			ids = append(ids, o.ID)
+		}
+	}
+	return ids
 }
 
 // suggestSticky adds a note if the rollback creates a hold that any related edit can end. It names `hold: release` for a

@@ -38,6 +38,8 @@ func remarkOnFailure(h *health.Status) string {
 		return health.AbbreviateIDs(h.Failed) + " failed"
 	case h.State != health.HostFailed || h.Last == nil:
 		return ""
+	case h.Last.Outcome.Held > 0:
+		return "the apply has skipped a release that was rolled back"
 	}
 	run := "the apply"
 	if h.Last.IsPartial {

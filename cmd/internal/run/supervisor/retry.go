@@ -10,32 +10,20 @@ import (
 // oweRetries gives the `refreshonly` commands of the holds their refresh back, if this run is meant to try them again. A
 // rollback does not restore a build, so nothing else would refresh them.
 func (s *Supervisor) oweRetries(stored undo.Holds) error {
-	retried := slices.Clone(s.rolledBack.retried)
-	for _, found := range stored {
-		if s.isRetried(found) {
-			retried = append(retried, found)
+	isHeld, isRetried := map[string]bool{}, map[string]bool{}
+	for _, hold := range slices.Concat(stored, s.rolledBack.retried) {
+		for _, id := range hold.ListChanged() {
+			isHeld[id] = true
+			isRetried[id] = isRetried[id] || slices.Contains(s.rolledBack.retried, hold) || s.isRetried(hold, id)
 		}
-	}
-	if len(retried) == 0 {
-		return nil
-	}
-	isHeld := func(id string) bool {
-		return slices.ContainsFunc(retried, func(h *undo.Hold) bool { return h.HasChange(id) })
 	}
 	var records []model.Record
 	m := s.run.Project.Manifest
 	for n := range m.Resources {
-		r := &m.Resources[n]
-		if r.Off != "" || !r.Footprint.IsRefreshOnly || !isHeld(r.ID()) {
-			continue
-		}
-		publishers := listPublishers(m, r)
-		if len(publishers) == 0 {
-			publishers = []string{model.ByHand}
-		}
-		// A held publisher has been rolled back. If it still needs its change, it refreshes the command itself.
-		if kept := slices.DeleteFunc(publishers, isHeld); len(kept) > 0 {
-			records = append(records, model.Record{Kind: model.RecordOwed, ID: r.ID(), By: kept[0], Run: s.run.Report().Run})
+		if r := &m.Resources[n]; r.Footprint.IsRefreshOnly && r.Off == "" && isRetried[r.ID()] {
+			if by := choosePublisher(m, r, isHeld); by != "" {
+				records = append(records, model.Record{Kind: model.RecordOwed, ID: r.ID(), By: by, Run: s.run.Report().Run})
+			}
 		}
 	}
 	if len(records) == 0 {
@@ -47,22 +35,30 @@ func (s *Supervisor) oweRetries(stored undo.Holds) error {
 	return s.run.Journal.Append(records, true)
 }
 
-// isRetried reports whether this run ends the stored hold found in order to try its change again.
-func (s *Supervisor) isRetried(found *undo.Hold) bool {
+// isRetried reports whether this run takes the resource id out of the stored hold found, in order to try it again.
+func (s *Supervisor) isRetried(found *undo.Hold, id string) bool {
 	whole := s.run.Project.Whole
 	if s.run.Again || found.IsRetriedBy(whole) || found.Cause != nil && !found.IsSticky && whole.Again > found.Cause.Again {
 		return true
 	}
-	hasEnded := func(h *holdState) bool { return h.found == found && h.endReason != "" }
-	return found.EndsByRelease() && slices.ContainsFunc(s.holds, hasEnded)
+	hasLeft := func(h *holdState) bool { return h.found == found && (h.endReason != "" || !h.stored.HasChange(id)) }
+	return found.EndsByRelease() && slices.ContainsFunc(s.holds, hasLeft)
 }
 
-// listPublishers returns the ids of the resources in m to which r subscribes.
-func listPublishers(m *model.Manifest, r *model.Resource) (ids []string) {
+// choosePublisher returns the publisher of the refresh that the command r gets back, or "" if it needs none. A held publisher
+// has been rolled back, and refreshes r itself if it still needs its change. Beside such a publisher, only a build counts.
+func choosePublisher(m *model.Manifest, r *model.Resource, isHeld map[string]bool) string {
+	by := model.ByHand
 	for _, e := range r.Upstream {
-		if e.Refresh {
-			ids = append(ids, m.Resources[e.On].ID())
+		switch publisher := &m.Resources[e.On]; {
+		case !e.Refresh:
+		case isHeld[publisher.ID()]:
+			by = ""
+		case publisher.Type == "exec":
+			return publisher.ID()
+		case by == model.ByHand:
+			by = publisher.ID()
 		}
 	}
-	return ids
+	return by
 }

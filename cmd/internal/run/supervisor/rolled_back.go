@@ -18,50 +18,65 @@ type rolledBack struct {
 	retried    []*undo.Hold // the members of checkedOut that this run may deploy again
 }
 
-// findCheckedOut reads the rolled-back releases, and finds those that are checked out.
+// findCheckedOut sets the list of the rolled-back releases that are checked out. A release with an unread fact counts as
+// checked out, so it is called again once the facts are read.
 func (s *Supervisor) findCheckedOut(ctx context.Context) {
-	s.rolledBack.all = undo.DecodeRolledBack(s.run.State().ReadRolledBack())
-	for _, old := range slices.Backward(s.rolledBack.all) {
-		if !slices.ContainsFunc(s.run.Project.Manifest.Resources, func(r model.Resource) bool { return old.Uses(r.ID()) }) {
+	list := &s.rolledBack
+	if list.checkedOut = nil; len(list.all) == 0 {
+		return
+	}
+	selected := s.run.Project.Manifest.ListIDs()
+	for _, old := range slices.Backward(list.all) {
+		if !old.UsesAny(selected) {
 			continue
 		}
 		adopted := old.Clone()
 		adopted.AdoptRule(s.run.Project.Whole.Hold, nil)
 		s.useCheckout(ctx, func(c *undo.Checkout) {
 			if adopted.IsCheckedOut(c, s.isSelected) {
-				s.rolledBack.checkedOut = append(s.rolledBack.checkedOut, old)
+				list.checkedOut = append(list.checkedOut, old)
 			}
 		})
 	}
 }
 
-// reviveHolds adds a hold for each rolled-back release that is checked out, unless a stored hold blocks it already, or this
-// run may deploy it again.
+// reviveHolds adds a hold for each rolled-back release that is checked out, unless another hold blocks it already, or this run
+// may deploy it again.
 func (s *Supervisor) reviveHolds(ctx context.Context) {
+	s.findCheckedOut(ctx)
+	s.rolledBack.retried = nil
 	for _, old := range s.rolledBack.checkedOut {
 		if !slices.ContainsFunc(old.ListDeployed(), s.isSelected) || !s.run.Again && s.isHeldAlready(old) {
 			continue
 		}
-		found := old.Clone()
-		found.AdoptRule(s.run.Project.Whole.Hold, s.run.State().ReadAgain())
-		if s.run.Again || found.IsRetriedBy(s.run.Project.Whole) {
+		if h := s.revive(ctx, old); h != nil {
+			s.holds = append(s.holds, h)
+		} else {
 			s.rolledBack.retried = append(s.rolledBack.retried, old)
-			continue
 		}
-		h := newHoldState(found)
-		if h.isInForce = true; !found.IsSticky {
-			h = s.review(ctx, found, nil)
-		}
-		if !h.isInForce {
-			s.rolledBack.retried = append(s.rolledBack.retried, old)
-			continue
-		}
-		if !found.EndsByRelease() { // the review drops a command that is idle now, but its build may yet make it due
-			h.stored.Changes = found.Changes
-		}
-		h.isRevived = true
-		s.holds = append(s.holds, h)
 	}
+}
+
+// revive returns the hold of a rolled-back release for this run, or nil if the run may deploy it again.
+func (s *Supervisor) revive(ctx context.Context, old *undo.Hold) *holdState {
+	var found *undo.Hold
+	s.useCheckout(ctx, func(c *undo.Checkout) { found = old.Revive(c) })
+	found.AdoptRule(s.run.Project.Whole.Hold, s.run.State().ReadAgain())
+	if s.run.Again || found.IsRetriedBy(s.run.Project.Whole) {
+		return nil
+	}
+	h := newHoldState(found)
+	if h.isInForce = true; !found.IsSticky {
+		h = s.review(ctx, found, nil)
+	}
+	if !h.isInForce {
+		return nil
+	}
+	if !found.EndsByRelease() { // the review drops a command that is idle now, but its build may yet make it due
+		h.stored.Changes = found.Changes
+	}
+	h.isRevived = true
+	return h
 }
 
 // isHeldAlready reports whether a hold that is in force blocks every command of old. If old has no command, it has to block
@@ -78,7 +93,7 @@ func (s *Supervisor) saveRolledBack(ctx context.Context) error {
 	if s.run.Journal == nil || s.run.Report().Undo != nil { // a rollback has saved the list
 		return nil
 	}
-	list.all = slices.DeleteFunc(list.all, func(old *undo.Hold) bool { // a sticky hold stays until its retry has succeeded
+	list.all = slices.DeleteFunc(list.all, func(old *undo.Hold) bool { // after settle undo, the retry has to succeed
 		return slices.Contains(list.retried, old) && (!old.IsSticky || s.hasApplied(old))
 	})
 	isChanged := len(list.checkedOut) > 0

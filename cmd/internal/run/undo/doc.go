@@ -31,6 +31,7 @@
 //	When does a hold end?                                 lift.go
 //	When does it end under `hold: release`?               release_rule.go
 //	What is a release?                                    release.go
+//	What if one hold has several deployments?             split.go
 //	Which release is held although its hold has ended?    rolled_back.go
 //	What if a command ran several times in one record?    executions.go
 //	What does a hold store about the manifest?            digests.go

@@ -50,45 +50,14 @@ func (r *Record) HasDeployed(id string) bool { return len(r.listLive(id)) > 0 }
 
 // noteReleases sets h.Release and h.Restored. Call it before the record has the end of this rollback.
 func (a *attempt) noteReleases(h *Hold) {
-	isRestoredKnown := true
 	for _, s := range slices.Backward(a.record.listSteps()) {
 		live := a.record.listLive(s.ID)
 		if s.Release == nil || !h.HasChange(s.ID) || len(live) > 0 && s != live[len(live)-1] {
 			continue
 		}
-		restored := a.findRestored(s.ID, live)
-		h.Release, h.Restored = h.Release.withMissingFrom(s.Release), h.Restored.withMissingFrom(restored)
-		isRestoredKnown = isRestoredKnown && restored != nil
+		h.Release, h.Restored = h.Release.withMissingFrom(s.Release), h.Restored.withMissingFrom(a.findRestored(s.ID, live))
 	}
-	if !isRestoredKnown {
-		h.Restored = nil
-	}
-	// No health check guards a sticky hold. So it leaves the other resources out if the commands have deployed something new, or
-	// an edit of an unrelated file would hide that the same code is checked out.
-	isNewCode := h.Release != nil && !h.hasRestoredTheSame()
-	if h.EndsByRelease() || h.Rule == model.HoldRelease && !isNewCode {
-		h.Release = h.Release.withMissingFrom(a.record.selectObjects(h.ListChanged()))
-	}
-}
-
-// selectObjects returns the part of r.objects that covers the resources ids and their dependencies, or nil.
-func (r *Record) selectObjects(ids []string) *Release {
-	if r.objects == nil {
-		return nil
-	}
-	part := &Release{Resources: map[string]fingerprint{}, Inputs: r.objects.Inputs, HasSources: r.objects.HasSources}
-	for queue := slices.Clone(ids); len(queue) > 0; queue = queue[1:] {
-		id := queue[0]
-		f, isCovered := r.objects.Resources[id]
-		if _, isAdded := part.Resources[id]; isCovered && !isAdded {
-			part.Resources[id] = f
-			queue = append(queue, f.Dependencies...)
-		}
-	}
-	if len(part.Resources) == 0 {
-		return nil
-	}
-	return part
+	h.Release = h.Release.withMissingFrom(a.record.nonCommandRelease.selectPart(h.ListChanged()...))
 }
 
 // findRestored returns the release that is live after the rollback of the command id, or nil if its record has expired.
@@ -117,7 +86,7 @@ func (c *Recorder) sealReleases(ctx context.Context, s *seal) {
 	if c.Fingerprint == nil {
 		return
 	}
-	if ids := c.listUnsealedObjects(); ids != nil {
+	if ids := c.listChangedNonCommands(); ids != nil {
 		s.Release = c.Fingerprint(ctx, ids...)
 	}
 	hasInputs := func(release *Release) bool { return release != nil && len(release.Inputs) > 0 }
@@ -126,16 +95,16 @@ func (c *Recorder) sealReleases(ctx context.Context, s *seal) {
 	}
 }
 
-// listUnsealedObjects returns the ids for seal.Release: the resources other than commands that this run has changed, or that a
+// listChangedNonCommands returns the ids for seal.Release: the resources other than commands that this run has changed, or that a
 // killed run has changed.
-func (c *Recorder) listUnsealedObjects() (ids []string) {
+func (c *Recorder) listChangedNonCommands() (ids []string) {
 	r := c.record
 	if r.rule != model.HoldRelease {
 		return nil
 	}
 	for n, s := range r.steps {
 		isOfThisRun := c.hasBegun && n >= r.firstStepOfRun
-		if !isCommand(s.ID) && !s.IsRemoval && (isOfThisRun || !r.objects.has(s.ID)) {
+		if !isCommand(s.ID) && !s.IsRemoval && (isOfThisRun || !r.nonCommandRelease.has(s.ID)) {
 			ids = append(ids, s.ID)
 		}
 	}

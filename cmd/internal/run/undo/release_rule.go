@@ -1,6 +1,7 @@
 package undo
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 
@@ -28,33 +29,61 @@ func (h *Hold) EndsByRelease() bool {
 	return h.Rule == model.HoldRelease && !h.IsSticky && h.Cause != nil
 }
 
-// ReviewRelease is Review for a hold with EndsByRelease. isSelected reports whether the run may apply a resource.
-//
-// A hold from before the key was added lacks some digests, or all. It gets those of the checkout, so that it continues.
+// ReviewRelease is Review for a hold with EndsByRelease. If only some of its releases differ, it removes their resources from the
+// hold, and returns "". isSelected reports whether the run may apply a resource.
 func (h *Hold) ReviewRelease(c *Checkout, isSelected func(id string) bool) (reason string) {
-	if h.Release == nil && len(h.Inputs) > 0 { // settle 0.10 has stored only the inputs
-		h.Release = c.Fingerprint(h.ListChanged()...)
-		for key, now := range h.Release.Inputs {
-			if h.Release.Inputs[key] = h.Inputs[key]; len(h.Inputs[key]) == 0 {
-				h.Release.Inputs[key] = now
-			}
-		}
-	}
+	h.completeRelease(c)
 	if reason = h.findRetryReason(c); reason != "" {
 		return reason
 	}
-	if reason = h.findOtherRelease(c, isSelected); reason != "" {
+	parts, isEdited := h.split(), false
+	for _, part := range parts {
+		edit, content := part.findEdit(c), part.findOtherContent(c, isSelected)
+		if edit != "" || content != "" {
+			h.drop(part)
+			reason, isEdited = cmp.Or(reason, edit, content), isEdited || edit != "" || part.hasCommand()
+		}
+	}
+	if isEdited { // the fix may need the files and the removals that were rolled back with it
+		for _, part := range slices.DeleteFunc(parts, (*Hold).hasCommand) {
+			h.drop(part)
+		}
+		clear(h.Removals)
+	}
+	if h.isEmpty() {
 		return reason
 	}
-	h.lacksGit = len(c.sums) == 0
+	// A dependency with other content, such as a file with a job's token, leaves the hold without its dependents.
 	maps.DeleteFunc(h.Changes, func(id, _ string) bool { return isSelected(id) && h.hasOtherContent(c, id) })
-	if !slices.ContainsFunc(c.listRelease(h.ListChanged()...), func(n int) bool { return isWaiting(&c.whole.Resources[n]) }) {
-		h.Release = h.Release.withMissingFrom(c.Fingerprint(h.ListChanged()...))
-	}
+	h.lacksGit = len(c.sums) == 0
 	return ""
 }
 
-// findRetryReason says why the same release may be tried again: `again` was increased, or the failed health check differs.
+func (h *Hold) drop(part *Hold) {
+	for id := range part.Changes {
+		delete(h.Changes, id)
+	}
+}
+
+// completeRelease gives a hold from before the key was added the digests that it lacks. It takes them from the checkout, so that
+// the hold continues.
+func (h *Hold) completeRelease(c *Checkout) {
+	held := h.ListChanged()
+	isComplete := c.canCompare(h.Release) && !slices.ContainsFunc(held, func(id string) bool { return !h.Release.has(id) })
+	if isComplete || c.waitsForFact(held) {
+		return
+	}
+	now := c.Fingerprint(held...)
+	for key := range now.Inputs {
+		if len(h.Inputs[key]) > 0 { // settle 0.10 has stored only the inputs
+			now.Inputs[key] = h.Inputs[key]
+		}
+	}
+	h.Release = h.Release.withMissingFrom(now)
+}
+
+// findRetryReason says why the whole hold ends: `again` was increased, the failed health check differs, or a resource whose
+// removal was rolled back is declared again.
 func (h *Hold) findRetryReason(c *Checkout) string {
 	if c.whole.Again > h.Cause.Again {
 		return againIncreased
@@ -69,6 +98,15 @@ func (h *Hold) findRetryReason(c *Checkout) string {
 			return id + " has changed"
 		}
 	}
+	return h.findRedeclared(c)
+}
+
+func (h *Hold) findRedeclared(c *Checkout) string {
+	for _, id := range slices.Sorted(maps.Keys(h.Removals)) {
+		if n, isDeclared := c.index[id]; isDeclared && h.Removals[id] && !c.whole.Resources[n].IsDisabled() {
+			return id + " is declared again"
+		}
+	}
 	return ""
 }
 
@@ -78,13 +116,8 @@ func isUndecided(r model.Resource) bool {
 	return waits && waiting.Decides
 }
 
-// findOtherRelease says how the checked-out release differs from the rolled-back one, or returns "".
-func (h *Hold) findOtherRelease(c *Checkout, isSelected func(id string) bool) string {
-	for _, id := range slices.Sorted(maps.Keys(h.Removals)) {
-		if n, isDeclared := c.index[id]; isDeclared && h.Removals[id] && !c.whole.Resources[n].IsDisabled() {
-			return id + " is declared again"
-		}
-	}
+// findEdit says how the manifest or a tracked input makes the checked-out release differ from the rolled-back one, or returns "".
+func (h *Hold) findEdit(c *Checkout) string {
 	held := h.ListChanged()
 	for _, id := range held {
 		if n, isDeclared := c.index[id]; isDeclared && c.whole.Resources[n].IsDisabled() || !isDeclared && !c.mayBeUnnamed(id) {
@@ -94,10 +127,12 @@ func (h *Hold) findOtherRelease(c *Checkout, isSelected func(id string) bool) st
 	if h.Release == nil {
 		return ""
 	}
-	if reason := c.findDifference(h.Release, held, func(f fingerprint) string { return f.Unevaluated }); reason != "" {
-		return reason
-	}
-	for _, id := range h.listDeployments(c) {
+	return c.findDifference(h.Release, held)
+}
+
+// findOtherContent names a top that has another command line or content, or returns "".
+func (h *Hold) findOtherContent(c *Checkout, isSelected func(id string) bool) string {
+	for _, id := range h.listTops() {
 		if isSelected(id) && h.hasOtherContent(c, id) {
 			return id + " would now make a different change"
 		}
@@ -119,27 +154,9 @@ func (h *Hold) hasOtherContent(c *Checkout, id string) bool {
 	return differ(before.Values, now.Values)
 }
 
-// listDeployments returns the held commands on which no other held command depends. If no command is held, it returns all
-// held resources. Another command line or content of these ends the whole hold. Any other resource only leaves the hold, so
-// that a file or a login with a job's token does not deploy the rolled-back release in every run.
-func (h *Hold) listDeployments(c *Checkout) []string {
-	commands := h.listCommands()
-	if len(commands) == 0 {
-		return h.ListChanged()
-	}
-	isDependency := map[string]bool{}
-	for _, id := range commands {
-		for _, n := range c.listRelease(id) {
-			other := c.whole.Resources[n].ID()
-			isDependency[other] = isDependency[other] || other != id
-		}
-	}
-	return slices.DeleteFunc(commands, func(id string) bool { return isDependency[id] })
-}
-
 // describeTerms says which fix ends the hold.
 func (h *Hold) describeTerms() model.HoldTerms {
-	hasSources := h.Release != nil && h.Release.HasSources && !h.lacksGit
+	hasSources := h.Release.hasSources() && !h.lacksGit
 	return model.HoldTerms{Rule: h.Rule, LacksSources: h.EndsByRelease() && h.hasCommand() && !hasSources, NeedsTask: h.NeedsTask}
 }
 

@@ -8,11 +8,12 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// RolledBack has a copy of the hold of each rolled-back release, oldest first. A hold can end before its command has run, as
-// when the fix fails its test. The copy holds the command again whenever the same release is checked out.
+// RolledBack has a hold for each rolled-back release, oldest first. A stored hold can end before its command has run, as when
+// the fix fails its test. The hold in this list blocks the command again whenever the same release is checked out.
 type RolledBack []*Hold
 
-const maxRolledBack = 20
+// maxRollbacks is the number of undo records whose releases RolledBack keeps.
+const maxRollbacks = 20
 
 // DecodeRolledBack parses the output of Encode. It returns nil for empty or invalid input.
 func DecodeRolledBack(text []byte) (all RolledBack) {
@@ -31,23 +32,50 @@ func (all RolledBack) Encode() []byte {
 	return text
 }
 
-// add appends a copy of the hold of one rollback, if its release can be recognized later.
+// add appends the releases of one rollback, as far as they can be recognized later. h is the hold of that rollback.
 func (all RolledBack) add(h *Hold) RolledBack {
-	if h.Release == nil || h.isEmpty() || h.followsLockOut() {
+	if h.followsLockOut() {
 		return all
 	}
+	for _, part := range h.listToRemember() {
+		// If the restored release looks the same, the fault is in something that the fingerprint lacks.
+		isRestoredEqual := part.Release != nil && part.Restored != nil && part.Restored.contains(part.Release)
+		if part.Release != nil && (h.EndsByRelease() || !isRestoredEqual) {
+			part.Inputs, part.Restored = nil, nil
+			all = append(all, part)
+		}
+	}
+	records := slices.Compact(Holds(all).listRecords())
+	expired := records[:max(0, len(records)-maxRollbacks)]
+	return slices.DeleteFunc(all, func(old *Hold) bool { return slices.Contains(expired, old.nameRecord()) })
+}
+
+// listToRemember splits the hold of a rollback into the releases for RolledBack.
+func (h *Hold) listToRemember() []*Hold {
 	c := h.Clone()
-	c.Inputs, c.Restored, c.Removals = nil, nil, nil
-	isKept := isCommand
-	if h.Rule == model.HoldRelease {
-		c.Digests, isKept = Digests{}, h.Uses
+	if h.Rule != model.HoldRelease {
+		maps.DeleteFunc(c.Changes, func(id, _ string) bool { return !isCommand(id) })
+		return c.split()
 	}
-	maps.DeleteFunc(c.Changes, func(id, _ string) bool { return !isKept(id) })
-	// If the restored release looks the same, the fault is in something that the fingerprint lacks.
-	if len(c.Changes) == 0 || !h.EndsByRelease() && h.hasRestoredTheSame() {
-		return all
+	c.Digests = Digests{}
+	// After a failed check, a file returns with the fix of any other resource, because the check verifies that attempt too.
+	switch {
+	case h.IsSticky:
+		return c.split()
+	case h.hasCommand():
+		return slices.DeleteFunc(c.split(), func(part *Hold) bool { return !part.hasCommand() })
 	}
-	return append(all[max(0, len(all)+1-maxRolledBack):], c)
+	return []*Hold{c.selectPart(c.listTops()...)}
+}
+
+// Revive returns a copy of a member of RolledBack for one run. While an unread fact may still show that another release is
+// checked out, the copy does not block the dependencies, because the run reaches them first.
+func (h *Hold) Revive(c *Checkout) *Hold {
+	revived := h.Clone()
+	if tops := h.listTops(); c.waitsForFact(tops) {
+		maps.DeleteFunc(revived.Changes, func(id, _ string) bool { return !slices.Contains(tops, id) })
+	}
+	return revived
 }
 
 // IsCheckedOut reports whether the held resources would deploy the release that was rolled back. isSelected reports whether
@@ -56,11 +84,14 @@ func (h *Hold) IsCheckedOut(c *Checkout, isSelected func(id string) bool) bool {
 	if h.Rule != model.HoldRelease || !c.canCompare(h.Release) {
 		return c.isSame(h.Release, h.listCommands())
 	}
-	return h.findOtherRelease(c, isSelected) == ""
+	return h.findEdit(c) == "" && h.findOtherContent(c, isSelected) == ""
 }
 
 // canCompare reports whether a release was stored under `hold: release`, and with the state's current HMAC key.
 func (c *Checkout) canCompare(stored *Release) bool {
+	if stored == nil {
+		return false
+	}
 	for _, f := range stored.Resources {
 		if len(f.Unevaluated) > tagLength && f.Unevaluated[:tagLength] == c.digester.tag {
 			return true
@@ -82,8 +113,10 @@ func (h *Hold) RaiseAgain(again int) (isRaised bool) {
 	return isRaised
 }
 
-// Uses reports whether the resource id is part of the rolled-back release.
-func (h *Hold) Uses(id string) bool { return h.Release.has(id) }
+// UsesAny reports whether one of the resources ids is part of the rolled-back release.
+func (h *Hold) UsesAny(ids map[string]bool) bool {
+	return slices.ContainsFunc(slices.Collect(maps.Keys(h.Release.Resources)), func(id string) bool { return ids[id] })
+}
 
 // AddInputDigests adds the digests of the inputs at the end of a run to the rolled-back release. now is a result of
 // Digester.HashInputs.
@@ -110,5 +143,3 @@ func (h *Hold) ListDeployed() []string {
 func (h *Hold) listCommands() []string {
 	return slices.DeleteFunc(h.ListChanged(), func(id string) bool { return !isCommand(id) })
 }
-
-func (h *Hold) hasRestoredTheSame() bool { return h.Restored != nil && h.Restored.contains(h.Release) }
