@@ -2,8 +2,10 @@ package eval
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 
 	"gopkg.in/yaml.v3"
@@ -16,11 +18,13 @@ import (
 )
 
 // variableReference matches var.NAME in an expression or a condition, and the keys that follow it. In Jinja, every word may name
-// a variable. outsideReference matches a value that may differ in every run.
+// a variable. runValueReference matches an expression whose value may differ in every run. wholeVariable matches a text that
+// is only a variable.
 var (
 	variableReference = model.Pattern(`\bvar(?:\??\.|\[["'])([\w-]+)((?:\.[\w-]+)*)`)
 	jinjaReference    = model.Pattern(`(\w+)()`)
-	outsideReference  = model.Pattern(`\b(?:env|host|output)\b[.?[]|\bself\.dir\b`)
+	runValueReference = model.Pattern(`\$\{[^}]*?\b(?:(?:env|host|output)[.?[]|self\.dir\b)`)
+	wholeVariable     = model.Pattern(`^\$\{var\.([\w-]+)((?:\.[\w-]+)*)\}$`)
 )
 
 // unevaluatedDigest collects the text of a declaration, and the definitions of the variables that the text names.
@@ -30,7 +34,7 @@ type unevaluatedDigest struct {
 	secrets []string
 	seen    map[variablePath]bool
 
-	usesOutside bool // the text uses a secret, or matches outsideReference
+	usesRunValue bool // the text uses a secret, or matches runValueReference
 }
 
 // variablePath is a variable and the keys after its name, such as ".api".
@@ -56,17 +60,28 @@ func (e *Env) DigestUnevaluated(f Frame, declared digests.Declaration) model.Dig
 	return w.Finish()
 }
 
-// DigestLoop gives the items of a loop a digest of its `for_each`, if that uses a secret, `env.` or a fact. DigestUnevaluated
-// then uses this digest in place of an item's value. declared has only that property.
+// DigestLoop gives each item of a loop that uses a secret, `env.` or a fact a digest of its definition. DigestUnevaluated then
+// uses that digest in place of the item's value. declared has only the property `for_each`.
 func (e *Env) DigestLoop(f Frame, declared digests.Declaration, items []Item) {
-	w := &unevaluatedDigest{env: e, seen: map[variablePath]bool{}}
-	w.addNode(f, declared.Properties["for_each"])
-	if !w.usesOutside {
+	list := declared.Properties["for_each"]
+	whole := &unevaluatedDigest{env: e, seen: map[variablePath]bool{}}
+	if whole.addNode(f, list); !whole.usesRunValue {
 		return
 	}
-	loop := w.Finish()
+	match, ofWhole := wholeVariable().FindStringSubmatch(parse.Target(list).Value), whole.Finish()
 	for n := range items {
-		items[n].loop = loop
+		w, key := &unevaluatedDigest{env: e, seen: map[variablePath]bool{}}, fmt.Sprint(items[n].Key)
+		switch {
+		case match != nil:
+			w.addVariable(f, variablePath{e.vars.find(f.Scope, match[1]), match[2] + "." + key})
+		case parse.Target(list).Kind != yaml.ScalarNode:
+			w.addNode(f, followKeys(list, []string{key}))
+		default: // the items of a computed list have no definition of their own
+			items[n].loop = ofWhole
+		}
+		if w.usesRunValue {
+			items[n].loop = w.Finish()
+		}
 	}
 }
 
@@ -102,7 +117,7 @@ func (w *unevaluatedDigest) addText(f Frame, text string, isJinja bool) {
 	} else if !strings.Contains(text, ".") && !strings.Contains(text, "[") { // most texts name nothing
 		return
 	}
-	w.usesOutside = w.usesOutside || outsideReference().MatchString(text)
+	w.usesRunValue = w.usesRunValue || runValueReference().MatchString(text)
 	if f.Item != nil && (isJinja || strings.Contains(text, "each.")) {
 		w.addItem(f)
 	}
@@ -116,7 +131,7 @@ func (w *unevaluatedDigest) addText(f Frame, text string, isJinja bool) {
 // addItem adds the item of the enclosing loop. The other items do not count, because each may be a deployment of its own.
 func (w *unevaluatedDigest) addItem(f Frame) {
 	if f.Item.loop != (model.Digest{}) {
-		w.usesOutside = true
+		w.usesRunValue = true
 		w.Add(string(f.Item.loop[:]))
 	} else if !f.Item.Unknown {
 		w.addValue(f, f.Item.Value)
@@ -131,15 +146,15 @@ func (w *unevaluatedDigest) addValue(f Frame, v any) {
 	w.Add(text)
 }
 
-// addVariable adds the given value of a variable, or else its definition. Of a map, it adds only what the keys lead to. It adds
-// nothing for a secret, or if the variable is nil.
+// addVariable adds the given value of a variable, or else its definition. If the variable is a map, it adds only the value at
+// path.keys. It adds nothing for a secret, or if the variable is nil.
 func (w *unevaluatedDigest) addVariable(f Frame, path variablePath) {
 	v, keys := path.variable, strings.Split(path.keys, ".")[1:]
 	if v == nil || w.seen[path] {
 		return
 	}
 	if w.seen[path] = true; v.secret || v.isListed || v.isInVault || v.hasCiphertext() {
-		w.usesOutside = true
+		w.usesRunValue = true
 		return
 	}
 	w.addVariable(f, variablePath{v.from, path.keys})
@@ -157,14 +172,20 @@ func (w *unevaluatedDigest) addVariable(f Frame, path variablePath) {
 	}
 }
 
-// followKeys follows keys from n as long as it finds maps. If a map lacks the key, it returns that map, because the key may end
-// in a minus sign and a number.
+// followKeys follows keys from n through maps and lists, as far as they exist.
 func followKeys(n *yaml.Node, keys []string) *yaml.Node {
 	for _, key := range keys {
-		if parse.Target(n).Kind != yaml.MappingNode || parse.Lookup(parse.Target(n), key) == nil {
+		var next *yaml.Node
+		n = parse.Target(n)
+		if at, err := strconv.Atoi(key); n.Kind == yaml.SequenceNode && err == nil && at >= 0 && at < len(n.Content) {
+			next = n.Content[at]
+		} else if n.Kind == yaml.MappingNode {
+			next = parse.Lookup(n, key)
+		}
+		if next == nil {
 			break
 		}
-		n = parse.Lookup(parse.Target(n), key)
+		n = next
 	}
 	return n
 }

@@ -29,7 +29,7 @@ func AdviseOnHold(h *model.SingleHold, isTask bool) string {
 	case h.IsSticky:
 		return "the hold is sticky: apply the fix with --again; nothing is pruned until then"
 	case h.LacksSources:
-		return "git lists no inputs of this release, so a fix of the sources needs --again"
+		return "settle tries again when the release or the check differs; git lists no inputs of the release, so a fix of the sources needs --again"
 	case h.Rule == model.HoldRelease:
 		return "settle tries again when the release or the check differs; if you have fixed the cause elsewhere, " + retry
 	case isTask || HasCommand(h.Resources) && !h.HasFailed:

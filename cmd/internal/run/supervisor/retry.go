@@ -46,7 +46,8 @@ func (s *Supervisor) isRetried(found *undo.Hold, id string) bool {
 }
 
 // choosePublisher returns the publisher of the refresh that the command r gets back, or "" if it needs none. A held publisher
-// has been rolled back, and refreshes r itself if it still needs its change. Beside such a publisher, only a build counts.
+// has been rolled back, and refreshes r itself if it still needs its change. If r has a held publisher, only an
+// `exec` that is not held is returned.
 func choosePublisher(m *model.Manifest, r *model.Resource, isHeld map[string]bool) string {
 	by := model.ByHand
 	for _, e := range r.Upstream {

@@ -2,6 +2,7 @@ package supervisor
 
 import (
 	"context"
+	"maps"
 	"slices"
 
 	"github.com/settle-cm/settle/cmd/internal/run/undo"
@@ -19,7 +20,7 @@ type rolledBack struct {
 }
 
 // findCheckedOut sets the list of the rolled-back releases that are checked out. A release with an unread fact counts as
-// checked out, so it is called again once the facts are read.
+// checked out, so call findCheckedOut again after the facts are read.
 func (s *Supervisor) findCheckedOut(ctx context.Context) {
 	list := &s.rolledBack
 	if list.checkedOut = nil; len(list.all) == 0 {
@@ -50,11 +51,20 @@ func (s *Supervisor) reviveHolds(ctx context.Context) {
 			continue
 		}
 		if h := s.revive(ctx, old); h != nil {
-			s.holds = append(s.holds, h)
+			s.addRevived(h)
 		} else {
 			s.rolledBack.retried = append(s.rolledBack.retried, old)
 		}
 	}
+}
+
+// addRevived adds a revived hold. It merges the releases of one rollback, so that the report has one line for them.
+func (s *Supervisor) addRevived(h *holdState) {
+	if last := len(s.holds) - 1; last >= 0 && s.holds[last].isRevived && s.holds[last].found.Run == h.found.Run {
+		maps.Copy(s.holds[last].stored.Changes, h.stored.Changes)
+		return
+	}
+	s.holds = append(s.holds, h)
 }
 
 // revive returns the hold of a rolled-back release for this run, or nil if the run may deploy it again.
@@ -82,8 +92,9 @@ func (s *Supervisor) revive(ctx context.Context, old *undo.Hold) *holdState {
 // isHeldAlready reports whether a hold that is in force blocks every command of old. If old has no command, it has to block
 // every resource.
 func (s *Supervisor) isHeldAlready(old *undo.Hold) bool {
+	deployed := old.ListDeployed()
 	return slices.ContainsFunc(s.holds, func(h *holdState) bool {
-		return h.isInForce && !slices.ContainsFunc(old.ListDeployed(), func(id string) bool { return !h.stored.HasChange(id) })
+		return h.isInForce && !slices.ContainsFunc(deployed, func(id string) bool { return !h.stored.HasChange(id) })
 	})
 }
 

@@ -36,32 +36,53 @@ func (h *Hold) ReviewRelease(c *Checkout, isSelected func(id string) bool) (reas
 	if reason = h.findRetryReason(c); reason != "" {
 		return reason
 	}
-	parts, isEdited := h.split(), false
-	for _, part := range parts {
-		edit, content := part.findEdit(c), part.findOtherContent(c, isSelected)
-		if edit != "" || content != "" {
-			h.drop(part)
-			reason, isEdited = cmp.Or(reason, edit, content), isEdited || edit != "" || part.hasCommand()
-		}
-	}
-	if isEdited { // the fix may need the files and the removals that were rolled back with it
-		for _, part := range slices.DeleteFunc(parts, (*Hold).hasCommand) {
-			h.drop(part)
-		}
-		clear(h.Removals)
-	}
+	reason = h.dropDiffering(c, isSelected)
 	if h.isEmpty() {
 		return reason
 	}
-	// A dependency with other content, such as a file with a job's token, leaves the hold without its dependents.
+	// Remove a dependency whose content differs, such as a file with a job's token. Its dependents stay held.
 	maps.DeleteFunc(h.Changes, func(id, _ string) bool { return isSelected(id) && h.hasOtherContent(c, id) })
 	h.lacksGit = len(c.sums) == 0
 	return ""
 }
 
-func (h *Hold) drop(part *Hold) {
+// dropDiffering removes the releases that differ from the hold, and returns the first difference.
+func (h *Hold) dropDiffering(c *Checkout, isSelected func(id string) bool) (reason string) {
+	var heldCommands []*Hold                 // the unchanged releases with a command
+	var leavingFiles, unchangedFiles []*Hold // the releases without a command
+	isEdited := false
+	for _, part := range h.split() {
+		edit := part.findEdit(c)
+		difference := cmp.Or(edit, part.findOtherContent(c, isSelected))
+		switch {
+		case part.hasCommand() && difference == "":
+			heldCommands = append(heldCommands, part)
+		case part.hasCommand():
+			h.drop(part, nil)
+			isEdited = true
+		case difference == "":
+			unchangedFiles = append(unchangedFiles, part)
+		default:
+			leavingFiles, isEdited = append(leavingFiles, part), isEdited || edit != ""
+		}
+		reason = cmp.Or(reason, difference)
+	}
+	if isEdited { // the fix may need the files and the removals that were rolled back with it
+		leavingFiles = append(leavingFiles, unchangedFiles...)
+		clear(h.Removals)
+	}
+	for _, part := range leavingFiles {
+		h.drop(part, heldCommands)
+	}
+	return reason
+}
+
+// drop removes the resources of part from h, except those that also belong to a hold in kept.
+func (h *Hold) drop(part *Hold, kept []*Hold) {
 	for id := range part.Changes {
-		delete(h.Changes, id)
+		if !slices.ContainsFunc(kept, func(other *Hold) bool { return other.HasChange(id) }) {
+			delete(h.Changes, id)
+		}
 	}
 }
 
@@ -130,9 +151,9 @@ func (h *Hold) findEdit(c *Checkout) string {
 	return c.findDifference(h.Release, held)
 }
 
-// findOtherContent names a top that has another command line or content, or returns "".
+// findOtherContent names a root (see listRoots) that has another command line or content, or returns "".
 func (h *Hold) findOtherContent(c *Checkout, isSelected func(id string) bool) string {
-	for _, id := range h.listTops() {
+	for _, id := range h.listRoots() {
 		if isSelected(id) && h.hasOtherContent(c, id) {
 			return id + " would now make a different change"
 		}

@@ -53,27 +53,27 @@ func (all RolledBack) add(h *Hold) RolledBack {
 // listToRemember splits the hold of a rollback into the releases for RolledBack.
 func (h *Hold) listToRemember() []*Hold {
 	c := h.Clone()
-	if h.Rule != model.HoldRelease {
+	if h.Rule == model.HoldRelease {
+		c.Digests = Digests{}
+	} else {
 		maps.DeleteFunc(c.Changes, func(id, _ string) bool { return !isCommand(id) })
-		return c.split()
 	}
-	c.Digests = Digests{}
-	// After a failed check, a file returns with the fix of any other resource, because the check verifies that attempt too.
 	switch {
 	case h.IsSticky:
 		return c.split()
-	case h.hasCommand():
+	case h.Rule == model.HoldRelease && h.hasCommand():
+		// Do not remember a file separately. The fix of a command applies it again, and the health check verifies that run.
 		return slices.DeleteFunc(c.split(), func(part *Hold) bool { return !part.hasCommand() })
 	}
-	return []*Hold{c.selectPart(c.listTops()...)}
+	return []*Hold{c.selectPart(c.listRoots()...)} // such a hold ends for all its resources at once
 }
 
 // Revive returns a copy of a member of RolledBack for one run. While an unread fact may still show that another release is
 // checked out, the copy does not block the dependencies, because the run reaches them first.
 func (h *Hold) Revive(c *Checkout) *Hold {
 	revived := h.Clone()
-	if tops := h.listTops(); c.waitsForFact(tops) {
-		maps.DeleteFunc(revived.Changes, func(id, _ string) bool { return !slices.Contains(tops, id) })
+	if roots := h.listRoots(); c.waitsForFact(roots) {
+		maps.DeleteFunc(revived.Changes, func(id, _ string) bool { return !slices.Contains(roots, id) })
 	}
 	return revived
 }

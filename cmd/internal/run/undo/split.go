@@ -5,11 +5,11 @@ import (
 	"slices"
 )
 
-// One rollback can hold several deployments. Each held resource on which no other held resource depends is a "top", and has a
+// One rollback can hold several deployments. Each held resource on which no other held resource depends is a "root", and has a
 // release of its own, so that the fix of one deployment does not bring back another.
 
-// listTops returns the sorted ids of the held resources on which no other held resource depends.
-func (h *Hold) listTops() []string {
+// listRoots returns the sorted ids of the held resources on which no other held resource depends.
+func (h *Hold) listRoots() []string {
 	var dependencies []string
 	for id := range h.Changes {
 		if h.Release.has(id) {
@@ -19,22 +19,22 @@ func (h *Hold) listTops() []string {
 	return slices.DeleteFunc(h.ListChanged(), h.Release.selectPart(dependencies...).has)
 }
 
-// split returns a hold for each top.
+// split returns a hold for each root.
 func (h *Hold) split() (parts []*Hold) {
-	for _, id := range h.listTops() {
+	for _, id := range h.listRoots() {
 		parts = append(parts, h.selectPart(id))
 	}
 	return parts
 }
 
-// selectPart returns a copy of h for some tops and their held dependencies, without removals.
-func (h *Hold) selectPart(tops ...string) *Hold {
+// selectPart returns a copy of h for some roots and their held dependencies, without removals.
+func (h *Hold) selectPart(roots ...string) *Hold {
 	part := *h
-	part.Release, part.Restored = h.Release.selectPart(tops...), h.Restored.selectPart(tops...)
+	part.Release, part.Restored = h.Release.selectPart(roots...), h.Restored.selectPart(roots...)
 	part.Changes, part.Undone, part.Removals = map[string]string{}, map[string]string{}, nil
-	ids := tops
+	ids := roots
 	if part.Release != nil {
-		ids = slices.AppendSeq(slices.Clone(tops), maps.Keys(part.Release.Resources))
+		ids = slices.AppendSeq(slices.Clone(roots), maps.Keys(part.Release.Resources))
 	}
 	for _, id := range ids {
 		if h.HasChange(id) {
