@@ -357,7 +357,7 @@ func loadRound(src Source, types schema.Types, keepBodies bool, rounds *outputs.
 			m.Checks = append(m.Checks, c.Check)
 		}
 	}
-	m.FileLoops, m.VariableIDs = l.env.FileLoops().Resolve(m.Resources), slices.Sorted(maps.Keys(l.entries.VariableIDs))
+	m.FileLoops, m.CommandIDTemplates = l.env.FileLoops().Resolve(m.Resources), slices.Sorted(maps.Keys(l.entries.CommandIDTemplates))
 	l.findShared()
 	l.takeOutFacts()
 	l.addDigests()

@@ -27,7 +27,7 @@ func essenceOf(m *model.Manifest) essence {
 	e.Manifest.Resources, e.Manifest.Hash, e.Manifest.Identity, e.Manifest.Path = nil, "", "", ""
 	e.Manifest.SecretValues, e.Manifest.Secrets, e.Manifest.Settings = nil, nil, nil
 	e.Manifest.Digests = model.ManifestDigests{}
-	e.Manifest.FileLoops, e.Manifest.VariableIDs = nil, nil // a rendered manifest has no loops or variables
+	e.Manifest.FileLoops, e.Manifest.CommandIDTemplates = nil, nil // a rendered manifest has no loops or variables
 	if len(m.Order) == 0 {
 		e.Manifest.Order = nil
 	}

@@ -126,13 +126,13 @@ func suggestList(written string) string {
 	return "write its items in brackets: [a, b]"
 }
 
-// addVariableID adds a command to Entries.VariableIDs if other values may give it another name. loop is its `for_each`, or nil.
-func (d *decoder) addVariableID(item outline.Item, loop *yaml.Node) {
+// addCommandIDTemplate adds a command to Entries.CommandIDTemplates if other values may give it another name. loop is its `for_each`, or nil.
+func (d *decoder) addCommandIDTemplate(item outline.Item, loop *yaml.Node) {
 	if item.Type.Name != "exec" || !value.MayHaveExpression(item.Name.Value) {
 		return
 	}
 	if loop == nil || usesOutsideValue(item.Name) || usesOutsideValue(loop) {
-		d.out.VariableIDs = entry.Put(d.out.VariableIDs, "exec#"+item.Name.Value, true)
+		d.out.CommandIDTemplates = entry.Put(d.out.CommandIDTemplates, "exec#"+item.Name.Value, true)
 	}
 }
 

@@ -55,8 +55,8 @@ type Entries struct {
 	NotForOpeners map[int]PropertyAt
 	// OmittedReferences has the items under `require` and `subscribe` of the resources in Omitted, with * for each value.
 	OmittedReferences map[string]bool
-	// VariableIDs is model.Manifest.VariableIDs as a set.
-	VariableIDs map[string]bool
+	// CommandIDTemplates is model.Manifest.CommandIDTemplates as a set.
+	CommandIDTemplates map[string]bool
 
 	Inputs []model.Digest // of each resource and instance that the manifest itself declares
 	// InstanceInputs is model.ManifestDigests.Instances.

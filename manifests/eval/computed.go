@@ -110,7 +110,7 @@ func (e *Env) compileCode(f Frame, n *yaml.Node, x *value.Expr, self map[string]
 	names := e.conditionNames(f, f.File.Pos(n), found)
 	names.Each, names.Self = each, self
 	if f.listsFiles {
-		names.UnusedFallback = e.matcher().findExclusion
+		names.UnusedFallback = e.matcher().recordIntendedExclusion
 		names.Files, names.Cache = e.matchFiles(f), nil // files() depends on the directory, so do not share
 	}
 	c, err := condition.CompileValue(x.Code, names)

@@ -27,7 +27,7 @@ type globMatcher struct {
 	patterns  []string        // passed to Match by the current `for_each`
 	assumed   string          // the absolute path of a missing file that Match includes; see addFileLoop
 	isMatched map[string]bool // Matched and their parent directories; built by hasMatched
-	excluded  string          // a match that the current `for_each` seems meant to exclude; see findExclusion
+	excluded  string          // a match that the current `for_each` seems meant to exclude; see recordIntendedExclusion
 }
 
 // Match returns the sorted files that match pattern. Both are relative to dir. An empty result is an error unless

@@ -46,8 +46,8 @@ func addDot(pattern string) string {
 	return dir + "." + last
 }
 
-// findExclusion sets m.excluded to a matched path that an item of the unused fallback of files() names.
-func (m *globMatcher) findExclusion(paths []string, fallback []any) {
+// recordIntendedExclusion sets m.excluded to a matched path that an item of the unused fallback of files() names.
+func (m *globMatcher) recordIntendedExclusion(paths []string, fallback []any) {
 	for _, item := range fallback {
 		text, _ := item.(string)
 		pattern := strings.TrimPrefix(text, "!")

@@ -52,7 +52,7 @@ func (m *globMatcher) listSkipped(dir, pattern string) (skipped []model.SkippedP
 
 func isInGit(name string) bool { return strings.Contains("/"+name+"/", "/.git/") }
 
-// findSkippedPart returns the hidden file or the directory because of which pattern does not match the file name. It
+// findSkippedPart returns the hidden file or directory that keeps pattern from matching name. It
 // returns "" if the pattern matches the file, or has another reason not to.
 func findSkippedPart(pattern, name string) string {
 	if matchesName(pattern, name) {

@@ -27,7 +27,7 @@ func (r *run) addControllerNotes() {
 }
 
 // announceOnce makes --quiet print each warning with a OnceKey until an apply has reported it, so that a timer sends one mail.
-// It also stores otherKeys, which belong to notes that no later run prints.
+// It also stores otherKeys, which mark one-time notes as printed.
 func (r *run) announceOnce(otherKeys []string) error {
 	warnings := groupByOnceKey(&r.l.Report)
 	for _, key := range otherKeys {
@@ -50,8 +50,8 @@ func (r *run) announceOnce(otherKeys []string) error {
 	return r.state.locked.SaveAnnounced(append(absent, slices.Sorted(maps.Keys(warnings))...))
 }
 
-// mayNoteOnce reports whether the run may have a note that only one apply prints: it writes the state, or is a plan.
-func (r *run) mayNoteOnce() bool {
+// canPrintOneTimeNotes reports whether the run may have a note that only one apply prints: it writes the state, or is a plan.
+func (r *run) canPrintOneTimeNotes() bool {
 	return (r.state.locked != nil || r.Mode == mode.Plan) && !r.leavesState
 }
 

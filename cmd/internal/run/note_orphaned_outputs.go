@@ -30,7 +30,7 @@ func (m *runState) addRemovedCommands(dropped []model.Record) {
 // noteOrphanedOutputs names the files under `generates` of the commands that have left the manifest. Only the apply that
 // drops their last states, and the plans before it, can have the note.
 func (r *run) noteOrphanedOutputs(ctx context.Context) {
-	if len(r.state.removedCommands) == 0 || !r.mayNoteOnce() {
+	if len(r.state.removedCommands) == 0 || !r.canPrintOneTimeNotes() {
 		return
 	}
 	var commands, names []string
@@ -74,7 +74,7 @@ func (r *run) mayDeclareWithOtherValues(id string) bool {
 		_, err := os.Lstat(path)
 		return err != nil
 	}
-	return slices.ContainsFunc(r.l.Whole.VariableIDs, func(written string) bool { return value.MayBecome(written, id) }) &&
+	return slices.ContainsFunc(r.l.Whole.CommandIDTemplates, func(written string) bool { return value.MayBecome(written, id) }) &&
 		!slices.ContainsFunc(r.l.InputFiles.ListInputs(id), isGone)
 }
 
@@ -85,14 +85,14 @@ func isInFileLoop(m *model.Manifest, path string) bool {
 // pathClaims are the paths that the declared resources manage, write, or read by name. They include the paths of
 // disabled resources.
 type pathClaims struct {
-	files    map[string]bool
-	used     map[string]bool // read by a resource, even if a loop has found them with a wildcard
-	trees    map[string]bool // under `creates` or `generates`; each stands for everything below it too
-	patterns []*fileset.Set  // the lists under `generates` that have a wildcard or an exclusion
+	files     map[string]bool
+	readPaths map[string]bool // read by a resource, even if a loop has found them with a wildcard
+	trees     map[string]bool // under `creates` or `generates`; each stands for everything below it too
+	patterns  []*fileset.Set  // the lists under `generates` that have a wildcard or an exclusion
 }
 
 func listClaims(whole *model.Manifest) *pathClaims {
-	c := &pathClaims{files: map[string]bool{}, used: map[string]bool{}, trees: map[string]bool{}}
+	c := &pathClaims{files: map[string]bool{}, readPaths: map[string]bool{}, trees: map[string]bool{}}
 	for n := range whole.Resources {
 		r := &whole.Resources[n]
 		for _, claim := range slices.Concat(r.Objects, r.OffObjects) {
@@ -119,7 +119,7 @@ func (c *pathClaims) addReads(whole *model.Manifest, r *model.Resource) {
 	}
 	isItem := slices.ContainsFunc(r.Values, func(v model.ValueUse) bool { return strings.Contains(v.Expression, "each.") })
 	for _, path := range paths {
-		c.used[path] = true
+		c.readPaths[path] = true
 		if !isItem || !isInFileLoop(whole, path) {
 			c.files[path] = true
 		}

@@ -14,7 +14,7 @@ import (
 // noteSkippedPaths names the hidden files and the directories that a selected loop of `file` resources has skipped, unless
 // an earlier apply has named them. It returns a key for each skipped path, which announceOnce must store.
 func (r *run) noteSkippedPaths() (keys []string) {
-	if !r.mayNoteOnce() {
+	if !r.canPrintOneTimeNotes() {
 		return nil
 	}
 	claims := sync.OnceValue(func() *pathClaims { return listClaims(r.l.Whole) })
@@ -29,19 +29,19 @@ func (r *run) noteSkippedPaths() (keys []string) {
 		if !strings.HasPrefix(loop.Item, "file#") || !r.selectsLoop(&loop) {
 			continue
 		}
-		var unnamed []model.SkippedPath
+		var unreported []model.SkippedPath
 		for _, s := range loop.ListSkipped() {
 			path := filepath.Join(loop.Dir, s.Path)
-			if claims().used[path] || claims().cover(path) || disk.IsWithin(r.l.Store.Dir, path) {
+			if claims().readPaths[path] || claims().cover(path) || disk.IsWithin(r.l.Store.Dir, path) {
 				continue
 			}
 			key := sumOnceKey(&model.Problem{OnceKey: "skipped " + strings.TrimPrefix(path, r.l.Whole.Dir+"/")})
 			if keys = append(keys, key); !announced()[key] {
-				announced()[key], unnamed = true, append(unnamed, s)
+				announced()[key], unreported = true, append(unreported, s)
 			}
 		}
-		if unnamed != nil {
-			r.l.Report.Warnings = append(r.l.Report.Warnings, model.Problem{Pos: loop.Pos, Advice: adviseOnSkipped(unnamed), Note: true, IsAlert: true})
+		if unreported != nil {
+			r.l.Report.Warnings = append(r.l.Report.Warnings, model.Problem{Pos: loop.Pos, Advice: adviseOnSkipped(unreported), Note: true, IsAlert: true})
 		}
 	}
 	return keys
