@@ -63,7 +63,7 @@ func (c *command) describeSkippedDir(program, dir string, path []string) string 
 		}
 		note := fmt.Sprintf("settle skips %s, although it has %s; to run that program, begin PATH with %s", skipped, program, c.spellDir(absolute))
 		if started != "" {
-			note += fmt.Sprintf("; to keep the present program, write %s in place of %s", shelltext.Quote(started), program)
+			note += fmt.Sprintf("; to keep running %s, write that path in the command", shelltext.Quote(started))
 		}
 		return note
 	}

@@ -36,11 +36,16 @@ func (c *command) describeShebang(shebang, shell []string) (message, suggestion 
 		return "", ""
 	}
 	if isRunBy(shebang, shell) {
-		if hasOptions(shell, shebang) {
+		missing := findMissingOptions(shell, shebang)
+		switch {
+		case missing == "":
 			return "", ""
-		}
-		if suggestion = "add them to shell"; len(shell) == 0 && !c.sensitive {
+		case c.sensitive: // the options are part of the command
+			suggestion = "add them to shell"
+		case len(shell) == 0:
 			suggestion = suggestShell(shebang)
+		default:
+			suggestion = "add " + spellOptions(missing, shebang) + " to shell"
 		}
 		return "the options of the #! line have no effect", suggestion
 	}
@@ -54,10 +59,24 @@ func (c *command) describeShebang(shebang, shell []string) (message, suggestion 
 	return fmt.Sprintf("the #! line has no effect: %s runs the text, not %s", runner, interpreter), suggestShell(shebang)
 }
 
-// hasOptions reports whether shell has each short option of a #! line, in any order or grouping.
-func hasOptions(shell, shebang []string) bool {
+// findMissingOptions returns the letters of the short options that a #! line has and shell lacks, in any order or grouping.
+func findMissingOptions(shell, shebang []string) (missing string) {
 	present := joinOptionLetters(shell)
-	return !strings.ContainsFunc(joinOptionLetters(shebang), func(letter rune) bool { return !strings.ContainsRune(present, letter) })
+	for _, letter := range joinOptionLetters(shebang) {
+		if !strings.ContainsRune(present+missing, letter) {
+			missing += string(letter)
+		}
+	}
+	return missing
+}
+
+// spellOptions returns option letters as items of `shell`. The option -o comes last, with its argument from the #! line.
+func spellOptions(letters string, shebang []string) string {
+	at := slices.IndexFunc(shebang, func(word string) bool { return strings.HasPrefix(word, "-") && strings.HasSuffix(word, "o") })
+	if !strings.Contains(letters, "o") || at < 0 || at == len(shebang)-1 {
+		return "-" + letters
+	}
+	return "-" + strings.ReplaceAll(letters, "o", "") + "o, " + shebang[at+1]
 }
 
 func joinOptionLetters(words []string) (letters string) {

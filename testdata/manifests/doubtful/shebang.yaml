@@ -19,3 +19,4 @@ resources:
       - advised-option: {command: "#!/bin/sh -e\nfalse; true", shell: [/bin/sh, -e, -c]}
       - regrouped: {command: "#!/bin/bash -u -e\ntrue", shell: [bash, -euo, pipefail, -c]}
       - no-option: {command: "#!/bin/sh -\ntrue"}
+      - lost-o-word: {command: "#!/bin/bash -euo pipefail\ntrue", shell: [bash, -e, -c]}
