@@ -55,7 +55,6 @@ func (c *command) isInProject(dir, word string) bool {
 }
 
 // isDeclared reports whether a file is an output of the command, is excluded from `inputs`, or is listed there by a plain path.
-// It also holds for a file that a `file` resource writes, because a rendered value such as a token may differ in each run.
 func (c *command) isDeclared(dir, path string) bool {
 	contains := func(name string) bool { return disk.IsWithin(path, joinDir(dir, name)) }
 	if slices.ContainsFunc(c.inputs.patterns, contains) || slices.ContainsFunc(c.guards.Creates, contains) {
@@ -63,7 +62,7 @@ func (c *command) isDeclared(dir, path string) bool {
 	}
 	outputs := c.inputs.outputs.resolve(dir)
 	excluded := fileset.Exclusions(parsePatterns(dir, c.inputs.excluded))
-	return outputs.Contains(path, false) || excluded.Cover(path, false) || c.inputs.isManagedFile(path)
+	return outputs.Contains(path, false) || excluded.Cover(path, false)
 }
 
 // sumScripts returns attributeRecord.Scripts for a command that has just succeeded.

@@ -108,7 +108,11 @@ func (c *command) recordInputs(ctx context.Context, who account, dir string, rea
 // lacksOnlyDeclared reports whether the inputs differ from the stored list only by deleted files that a `file` resource
 // writes. The next apply writes such a file again, so a command that consumes it would otherwise run in every apply.
 func (i *inputs) lacksOnlyDeclared(ctx context.Context, dir string, creates []string) bool {
-	isDeclared := func(name string) bool { return i.isManagedFile(joinDir(dir, name)) }
+	var declared *fileset.Set
+	for _, in := range i.resolved {
+		declared = cmp.Or(declared, in.ManagedFiles)
+	}
+	isDeclared := func(name string) bool { return declared.Contains(joinDir(dir, name), false) }
 	q := i.newQuery(dir, creates, i.Key(false))
 	q.Patterns = slices.DeleteFunc(slices.Clone(q.Patterns), func(text string) bool {
 		return !i.IsPattern(text) && isDeclared(text) && listMissing([]string{joinDir(dir, text)}) != nil
@@ -118,15 +122,6 @@ func (i *inputs) lacksOnlyDeclared(ctx context.Context, dir string, creates []st
 		return false
 	}
 	return !slices.ContainsFunc(now.ListGone(), func(name string) bool { return !isDeclared(name) })
-}
-
-// isManagedFile reports whether a `file` resource of the manifest writes an absolute path.
-func (i *inputs) isManagedFile(path string) bool {
-	var managed *fileset.Set
-	for _, in := range i.resolved {
-		managed = cmp.Or(managed, in.ManagedFiles)
-	}
-	return managed.Contains(path, false)
 }
 
 // updateStamps stores the new times of files whose content is unchanged, so that the next run need not hash them.
