@@ -113,7 +113,7 @@ func (d *decoder) decodeAll(f file, item outline.Item, defs *defaults) {
 	}
 	under := parse.Lookup(item.Properties, "for_each")
 	f.settings = d.env.AddSettings(f.settings, f.scope, item.Name, under)
-	d.addCommandIDTemplate(item, under)
+	d.addCommandIDTemplate(item)
 	switch {
 	case f.isAbsent:
 		d.addOmitted(item)

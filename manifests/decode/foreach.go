@@ -126,12 +126,10 @@ func suggestList(written string) string {
 	return "write its items in brackets: [a, b]"
 }
 
-// addCommandIDTemplate adds a command to Entries.CommandIDTemplates if other values may give it another name. loop is its `for_each`, or nil.
-func (d *decoder) addCommandIDTemplate(item outline.Item, loop *yaml.Node) {
-	if item.Type.Name != "exec" || !value.MayHaveExpression(item.Name.Value) {
-		return
-	}
-	if loop == nil || usesOutsideValue(item.Name) || usesOutsideValue(loop) {
+// addCommandIDTemplate adds a command to Entries.CommandIDTemplates if other values may give it another name. It omits a name
+// without literal text, which would match every command.
+func (d *decoder) addCommandIDTemplate(item outline.Item) {
+	if item.Type.Name == "exec" && usesOutsideValue(item.Name) && strings.Trim(value.AsPattern(item.Name.Value), "*") != "" {
 		d.out.CommandIDTemplates = entry.Put(d.out.CommandIDTemplates, "exec#"+item.Name.Value, true)
 	}
 }
