@@ -11,8 +11,8 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// placeholderNames are the files that only keep an empty directory in git.
-var placeholderNames = []string{".keep", ".gitkeep"}
+// ignoredNames matches the files that only keep an empty directory in git, and the swap, lock and backup files of editors.
+const ignoredNames = "{.keep,.gitkeep,.*.sw[a-p],.sw[a-p],*.kate-swp,.#*,#*#,*~,*.bak}"
 
 // wildcardEscaper turns a path into a pattern that matches only this path.
 var wildcardEscaper = strings.NewReplacer(`\`, `\\`, "*", `\*`, "?", `\?`, "[", `\[`, "{", `\{`)
@@ -24,7 +24,7 @@ func (m *globMatcher) listSkipped(dir, pattern string) (skipped []model.SkippedP
 	gitFiles := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !isInGit(name) })
 	isSeen, matchesGit := map[string]bool{}, map[string]bool{}
 	for _, name := range names {
-		if isInGit(name) || slices.Contains(placeholderNames, path.Base(name)) {
+		if isInGit(name) || doublestar.MatchUnvalidated(ignoredNames, path.Base(name)) {
 			continue
 		}
 		top := findSkippedPart(rest, name)

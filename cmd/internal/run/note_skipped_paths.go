@@ -9,12 +9,14 @@ import (
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
+	"github.com/settle-cm/settle/resources/file"
 )
 
-// noteSkippedPaths names the hidden files and the directories that a selected loop of `file` resources has skipped, unless
-// an earlier apply has named them. It returns a key for each skipped path, which announceOnce must store.
+// noteSkippedPaths names the hidden files and the directories that a selected loop of symlinks has skipped, unless
+// an earlier apply has named them. It returns a key for each skipped path, which announceOnce must store. A CI job gets no
+// note, because it often starts without the state.
 func (r *run) noteSkippedPaths() (keys []string) {
-	if !r.canPrintOneTimeNotes() {
+	if !r.canPrintOneTimeNotes() || r.InPipeline {
 		return nil
 	}
 	claims := sync.OnceValue(func() *pathClaims { return listClaims(r.l.Whole) })
@@ -26,7 +28,7 @@ func (r *run) noteSkippedPaths() (keys []string) {
 		return set
 	})
 	for _, loop := range r.l.Whole.FileLoops {
-		if !strings.HasPrefix(loop.Item, "file#") || !r.selectsLoop(&loop) {
+		if !createsSymlinks(r.l.Whole, &loop) || !r.selectsLoop(&loop) {
 			continue
 		}
 		var unreported []model.SkippedPath
@@ -47,12 +49,16 @@ func (r *run) noteSkippedPaths() (keys []string) {
 	return keys
 }
 
+func createsSymlinks(m *model.Manifest, loop *model.FileLoop) bool {
+	return slices.ContainsFunc(m.Resources, func(r model.Resource) bool { return file.IsSymlink(r.Spec) && r.ID() == loop.Item })
+}
+
 func adviseOnSkipped(skipped []model.SkippedPath) model.Advice {
 	var names []string
 	calls := []string{fmt.Sprintf("files(%q, [])", skipped[0].Pattern)}
 	for _, s := range skipped {
 		names = append(names, s.Path)
-		if call := fmt.Sprintf("files(%q)", s.Wider); len(names) <= maxNamedPaths && !slices.Contains(calls, call) {
+		if call := fmt.Sprintf("files(%q, [])", s.Wider); len(names) <= maxNamedPaths && !slices.Contains(calls, call) {
 			calls = append(calls, call)
 		}
 	}
