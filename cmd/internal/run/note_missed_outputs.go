@@ -18,7 +18,7 @@ import (
 type missedOutput struct {
 	path    string // absolute
 	pattern string // as passed to files()
-	command string // its id
+	command *model.Resource
 }
 
 // noteMissedOutputs adds a note for each selected loop over files() that lacks a file which this run creates. The next apply
@@ -74,22 +74,27 @@ func (r *run) listActingCommands(ids []string) (commands []*model.Resource) {
 // findPlannedFiles returns the missed outputs that a plan can predict: the paths without a wildcard.
 func findPlannedFiles(loop *model.FileLoop, commands []*model.Resource) (missed []missedOutput) {
 	for _, command := range commands {
-		paths := slices.Clone(listCreates(command))
-		if generates := command.Footprint.Generates; generates != nil {
-			for _, p := range generates.Include {
-				if p.Rest == "" {
-					paths = append(paths, p.Base)
-				}
-			}
-		}
-		for _, path := range paths {
+		for _, path := range listNamedOutputs(command) {
 			// A pattern such as dir/* also matches a path that will be a directory.
 			if pattern := loop.FindPattern(path); pattern != "" && !strings.HasSuffix(pattern, "*") {
-				missed = append(missed, missedOutput{path, pattern, command.ID()})
+				missed = append(missed, missedOutput{path, pattern, command})
 			}
 		}
 	}
 	return missed
+}
+
+// listNamedOutputs returns the paths without a wildcard under `creates` and `generates`.
+func listNamedOutputs(command *model.Resource) []string {
+	paths := slices.Clone(listCreates(command))
+	if generates := command.Footprint.Generates; generates != nil {
+		for _, p := range generates.Include {
+			if p.Rest == "" {
+				paths = append(paths, p.Base)
+			}
+		}
+	}
+	return paths
 }
 
 // findCreatedFiles lists the directories of the loop again, and returns the new files that are outputs of the commands.
@@ -105,7 +110,7 @@ func findCreatedFiles(loop *model.FileLoop, commands []*model.Resource) (missed 
 			}
 			if pattern := loop.FindPattern(path); pattern != "" {
 				if at := slices.IndexFunc(commands, func(c *model.Resource) bool { return hasOutput(c, path) }); at >= 0 {
-					missed = append(missed, missedOutput{path, pattern, commands[at].ID()})
+					missed = append(missed, missedOutput{path, pattern, commands[at]})
 				}
 			}
 			return nil
@@ -125,18 +130,26 @@ func newMissedNote(loop *model.FileLoop, missed []missedOutput) model.Problem {
 	for _, m := range missed {
 		path, _ := filepath.Rel(loop.Dir, m.path) // both are absolute
 		paths, quoted = append(paths, path), append(quoted, strconv.Quote(path))
-		if !slices.Contains(commands, m.command) {
-			commands = append(commands, m.command)
+		if !slices.Contains(commands, m.command.ID()) {
+			commands = append(commands, m.command.ID())
 		}
 	}
-	advice := model.Advice{
-		Message: fmt.Sprintf("for_each: this run's loop lacks %s, because files() lists what exists before %s runs",
-			model.ListPaths(paths), model.ListPaths(commands)),
-		Suggestion: fmt.Sprintf("the next run includes it; to include it at once, replace files(…) by uniq(concat(files(%q, []), [%s]))",
-			missed[0].pattern, strings.Join(quoted, ", ")),
+	names := model.ListPaths(paths)
+	if len(paths) > 3 { // FindPattern stops after some files, so their number is unknown
+		names = "files such as " + paths[0]
 	}
-	if len(commands) > 1 {
+	advice := model.Advice{Message: fmt.Sprintf("for_each: this run's loop lacks %s, because files() lists what exists before %s runs",
+		names, model.ListPaths(commands))}
+	named := listNamedOutputs(missed[0].command)
+	isUnnamed := func(m missedOutput) bool { return !slices.Contains(named, m.path) }
+	switch {
+	case len(commands) > 1:
 		advice.Suggestion = "the next run includes them; to include them at once, loop over the same items as those commands"
+	case len(named) > maxNamedPaths || slices.ContainsFunc(missed, isUnnamed): // a list would be incomplete, now or after the next build
+		advice.Suggestion = "the next run includes the new files; to handle them at once, replace the loop by one command"
+	default:
+		advice.Suggestion = fmt.Sprintf("the next run includes it; to include it at once, replace files(…) by uniq(concat(files(%q, []), [%s]))",
+			missed[0].pattern, strings.Join(quoted, ", "))
 	}
 	return model.Problem{Pos: loop.Pos, Advice: advice, Note: true, OnceKey: "missed " + paths[0]}
 }
