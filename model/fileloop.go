@@ -6,6 +6,7 @@ type FileLoop struct {
 	Pos               // of the `for_each`
 	Dir      string   // absolute; the directory of the file that has the loop
 	Roots    []string // absolute; the directories that its patterns search
+	Ref      Ref      // the type and name of its resources, with * for each value; zero for an include
 	Item     string   // id of a resource of the loop; "" if the loop has no items
 	Commands []string // ids of the commands with `creates` or `generates` on which the loop depends, also indirectly
 

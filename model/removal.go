@@ -33,7 +33,9 @@ type Footprint struct {
 	IsRefreshOnly  bool // the resource is a command with `refreshonly: true`
 	HasUndoCommand bool // the resource is a command whose `undo` is a command too
 	TakesArguments bool // the resource is a command with `arguments`
-	MayBeEmpty     bool // a pattern of the group may stand for a loop without items
+	// OmittedMatches are the omitted resources, such as loops without items, that a pattern under `require` may match. Their
+	// names have * for each value.
+	OmittedMatches []Ref
 	// Steps is nil unless the resource is a group with `steps`.
 	Steps []Step
 

@@ -36,7 +36,9 @@ func (d *decoder) listItems(f *file, item outline.Item, n *yaml.Node, defs *defa
 		}
 	}
 	f.after = after
-	d.env.FileLoops().SetResource(f.Pos(n), f.Pos(item.Name), parse.Lookup(item.Properties, "require"), parse.Lookup(item.Properties, "subscribe"))
+	ref := model.Ref{Type: item.Type.Name, Name: value.AsPattern(item.Name.Value)}
+	d.env.FileLoops().SetResource(f.Pos(n), f.Pos(item.Name), ref,
+		parse.Lookup(item.Properties, "require"), parse.Lookup(item.Properties, "subscribe"))
 	if unread = slices.Concat(f.waits, unread); len(unread) > 0 && len(items) == 0 {
 		return []eval.Item{eval.NewWaitingItem(unread)}, true
 	}

@@ -44,10 +44,12 @@ func (r *run) noteMissedOutputs() {
 	}
 }
 
-// selectsLoop reports whether the run includes the loop. Only a whole run includes a loop without items.
+// selectsLoop reports whether the run includes the loop. A loop without items is included in a whole run, and
+// if a pattern under `require` of a selected resource may match its name.
 func (r *run) selectsLoop(loop *model.FileLoop) bool {
 	if loop.Item == "" {
-		return r.Task == nil && r.Selection.SelectsAll()
+		requiresLoop := func(other model.Resource) bool { return slices.Contains(other.Footprint.OmittedMatches, loop.Ref) }
+		return r.Task == nil && r.Selection.SelectsAll() || slices.ContainsFunc(r.l.Manifest.Resources, requiresLoop)
 	}
 	return slices.ContainsFunc(r.results, func(o model.Result) bool { return o.ID == loop.Item })
 }

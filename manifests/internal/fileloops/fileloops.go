@@ -36,11 +36,11 @@ func (s *Set) Add(l model.FileLoop) {
 	}
 }
 
-// SetResource completes the latest loop, if its `for_each` is at pos. name is the position of the resource's name, and
-// references are its `require` and `subscribe`, which may be nil.
-func (s *Set) SetResource(pos, name model.Pos, references ...*yaml.Node) {
+// SetResource completes the latest loop, if its `for_each` is at pos. name is the position of the resource's name, ref
+// is FileLoop.Ref, and references are the resource's `require` and `subscribe`, which may be nil.
+func (s *Set) SetResource(pos, name model.Pos, ref model.Ref, references ...*yaml.Node) {
 	if last := len(s.loops) - 1; last >= 0 && s.loops[last].Pos == pos {
-		s.loops[last].name, s.loops[last].references = name, parseReferences(references)
+		s.loops[last].name, s.loops[last].Ref, s.loops[last].references = name, ref, parseReferences(references)
 	}
 }
 

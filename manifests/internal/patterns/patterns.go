@@ -45,8 +45,8 @@ func (p *patterns) expand(links *entry.References, by model.EdgeKind) []entry.Re
 		}
 		found := p.match(ref, links.Link(i).Pos)
 		mayBeOmitted := slices.ContainsFunc(p.in.Omitted, func(o model.Ref) bool { return mayOverlap(ref, o) })
-		if f := &p.in.Resources[links.From].Footprint; f.IsGroup && mayBeOmitted {
-			f.MayBeEmpty = true
+		if by == model.ByRequire && !links.IsStep {
+			p.recordRequired(links.From, ref)
 		}
 		if len(found) == 0 && !mayBeOmitted {
 			items = append(items, item)
@@ -63,6 +63,16 @@ func (p *patterns) expand(links *entry.References, by model.EdgeKind) []entry.Re
 		}
 	}
 	return items
+}
+
+// recordRequired adds to the footprint of a resource what a pattern under its `require` does not select.
+func (p *patterns) recordRequired(from int, pattern model.Ref) {
+	f := &p.in.Resources[from].Footprint
+	for _, omitted := range p.in.Omitted {
+		if mayOverlap(pattern, omitted) {
+			f.OmittedMatches = append(f.OmittedMatches, omitted)
+		}
+	}
 }
 
 // match returns the resources whose names match a pattern.

@@ -34,7 +34,7 @@ func (c *Call) AdmitGroups(p *scope.Project) *exit.Refusal {
 
 // mustHaveMembers reports whether the call names a group that has no correct reason to be empty.
 func (c *Call) mustHaveMembers(group *model.Resource) bool {
-	return c != nil && c.IsNamed(group.ID()) && !group.Footprint.MayBeEmpty
+	return c != nil && c.IsNamed(group.ID()) && len(group.Footprint.OmittedMatches) == 0
 }
 
 // ListNotes returns the notes that have to precede the first command.
