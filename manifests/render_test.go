@@ -40,7 +40,7 @@ func essenceOf(m *model.Manifest) essence {
 		about.Surroundings.Cwd = "" // it is rendered as an absolute path
 		e.About = append(e.About, about)
 		r.Footprint.Creates = nil
-		r.Footprint.OmittedMatches = nil // a rendered manifest has no patterns
+		r.Footprint.OmittedMatches, r.Footprint.OnRequestMatches = nil, nil // a rendered manifest has no patterns
 		r.Spec, r.Pos, r.Values, r.Objects, r.OffObjects, r.Settings = nil, model.Pos{}, nil, nil, nil, nil
 		r.Digests = model.ResourceDigests{}
 		// The directory of an included file is rendered as a cwd, which counts as used.

@@ -46,7 +46,7 @@ func (p *patterns) expand(links *entry.References, by model.EdgeKind) []entry.Re
 		found := p.match(ref, links.Link(i).Pos)
 		mayBeOmitted := slices.ContainsFunc(p.in.Omitted, func(o model.Ref) bool { return mayOverlap(ref, o) })
 		if by == model.ByRequire && !links.IsStep {
-			p.recordRequired(links.From, ref)
+			p.recordRequired(links.From, ref, found)
 		}
 		if len(found) == 0 && !mayBeOmitted {
 			items = append(items, item)
@@ -65,12 +65,21 @@ func (p *patterns) expand(links *entry.References, by model.EdgeKind) []entry.Re
 	return items
 }
 
-// recordRequired adds to the footprint of a resource what a pattern under its `require` does not select.
-func (p *patterns) recordRequired(from int, pattern model.Ref) {
+// recordRequired adds to the footprint of a resource what a pattern under its `require` does not select. found are the
+// pattern's matches.
+func (p *patterns) recordRequired(from int, pattern model.Ref, found []int) {
 	f := &p.in.Resources[from].Footprint
 	for _, omitted := range p.in.Omitted {
 		if mayOverlap(pattern, omitted) {
 			f.OmittedMatches = append(f.OmittedMatches, omitted)
+		}
+	}
+	if slices.ContainsFunc(found, func(n int) bool { return n != from && !p.in.Resources[n].OnRequest }) {
+		return
+	}
+	for _, n := range found {
+		if n != from {
+			f.OnRequestMatches = append(f.OnRequestMatches, p.in.IDs[n])
 		}
 	}
 }

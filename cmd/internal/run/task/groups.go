@@ -46,6 +46,7 @@ func (c *Call) ListNotes(p *scope.Project, hasTerminal bool) []model.Problem {
 			notes = append(notes, newNote(group, describeLeftOut(leftOut), adviseOnPattern))
 		}
 	}
+	notes = append(notes, noteIdlePatterns(p.Whole, selected)...)
 	hasOrders := slices.ContainsFunc(p.Manifest.Resources, func(r model.Resource) bool { return r.Precedes != nil })
 	if c == nil {
 		return slices.Concat(notes, noteOvertaken(p.Manifest), noteListedOrders(p.Manifest, nil))
@@ -103,6 +104,28 @@ func listLeftOut(whole *model.Manifest, group *model.Resource, selected map[stri
 		}
 	}
 	return ids, isEmpty
+}
+
+// noteIdlePatterns returns a note for each selected command with a pattern under `require` that matches only commands on request.
+// Unlike a group, such a command is not refused, because settle 0.10 runs it.
+func noteIdlePatterns(whole *model.Manifest, selected map[string]bool) (notes []model.Problem) {
+	for n := range whole.Resources {
+		r := &whole.Resources[n]
+		if r.Footprint.OnRequestMatches == nil || r.Type != "exec" || r.Footprint.IsGroup || r.IsDisabled() || !selected[r.ID()] {
+			continue
+		}
+		leftOut, _ := listLeftOut(whole, r, selected)
+		leftOut = slices.DeleteFunc(leftOut, func(id string) bool { return !slices.Contains(r.Footprint.OnRequestMatches, id) })
+		if len(leftOut) == 0 {
+			continue
+		}
+		edit := "list their exact names"
+		if !r.OnRequest { // only a command on request may require them by name
+			edit = "call a group whose steps have them before " + r.Name
+		}
+		notes = append(notes, newNote(r, describeLeftOut(leftOut), "to run them, "+edit+"; if they need not run, delete the pattern"))
+	}
+	return notes
 }
 
 // noteOvertaken returns a note for each command on request whose `before` names a resource with a dependency that runs first.
