@@ -37,11 +37,14 @@ type unevaluatedDigest struct {
 	usesRunValue bool // the text uses a secret, or matches runValueReference
 }
 
-// variablePath is a variable and the keys after its name, such as ".api".
+// variablePath is a variable and the keys after its name. A zero byte precedes each key, because a key may contain a dot.
 type variablePath struct {
 	variable *variable
 	keys     string
 }
+
+// joinKeys converts the keys of an expression, such as ".sites.api", for variablePath.
+func joinKeys(written string) string { return strings.ReplaceAll(written, ".", "\x00") }
 
 // DigestUnevaluated returns model.Resource.Unevaluated for a declaration. It evaluates no expression, so the result does not
 // depend on `env.`, on facts or on `${self.dir}`.
@@ -68,16 +71,16 @@ func (e *Env) DigestLoop(f Frame, declared digests.Declaration, items []Item) {
 	if whole.addNode(f, list); !whole.usesRunValue {
 		return
 	}
-	match, ofWhole := wholeVariable().FindStringSubmatch(parse.Target(list).Value), whole.Finish()
+	match, listDigest := wholeVariable().FindStringSubmatch(parse.Target(list).Value), whole.Finish()
 	for n := range items {
 		w, key := &unevaluatedDigest{env: e, seen: map[variablePath]bool{}}, fmt.Sprint(items[n].Key)
 		switch {
 		case match != nil:
-			w.addVariable(f, variablePath{e.vars.find(f.Scope, match[1]), match[2] + "." + key})
+			w.addVariable(f, variablePath{e.vars.find(f.Scope, match[1]), joinKeys(match[2]) + "\x00" + key})
 		case parse.Target(list).Kind != yaml.ScalarNode:
 			w.addNode(f, followKeys(list, []string{key}))
 		default: // the items of a computed list have no definition of their own
-			items[n].loop = ofWhole
+			items[n].loop = listDigest
 		}
 		if w.usesRunValue {
 			items[n].loop = w.Finish()
@@ -124,7 +127,7 @@ func (w *unevaluatedDigest) addText(f Frame, text string, isJinja bool) {
 	for _, match := range reference().FindAllStringSubmatch(text, -1) {
 		first, _, _ := strings.Cut(match[1], "-") // the dash may be a minus sign
 		v := cmp.Or(w.env.vars.find(f.Scope, match[1]), w.env.vars.find(f.Scope, first))
-		w.addVariable(f, variablePath{v, match[2]})
+		w.addVariable(f, variablePath{v, joinKeys(match[2])})
 	}
 }
 
@@ -149,7 +152,7 @@ func (w *unevaluatedDigest) addValue(f Frame, v any) {
 // addVariable adds the given value of a variable, or else its definition. If the variable is a map, it adds only the value at
 // path.keys. It adds nothing for a secret, or if the variable is nil.
 func (w *unevaluatedDigest) addVariable(f Frame, path variablePath) {
-	v, keys := path.variable, strings.Split(path.keys, ".")[1:]
+	v, keys := path.variable, strings.Split(path.keys, "\x00")[1:]
 	if v == nil || w.seen[path] {
 		return
 	}

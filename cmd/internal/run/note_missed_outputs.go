@@ -137,7 +137,7 @@ func newMissedNote(loop *model.FileLoop, missed []missedOutput) model.Problem {
 		}
 	}
 	names := model.ListPaths(paths)
-	if len(paths) > 3 { // FindPattern stops after some files, so their number is unknown
+	if len(paths) > 3 { // FindPattern matches a limited number of files, so the total is unknown
 		names = "files such as " + paths[0]
 	}
 	advice := model.Advice{Message: fmt.Sprintf("for_each: this run's loop lacks %s, because files() lists what exists before %s runs",

@@ -65,7 +65,7 @@ func (p *patterns) expand(links *entry.References, by model.EdgeKind) []entry.Re
 	return items
 }
 
-// recordRequired adds to the footprint of a resource what a pattern under its `require` does not select. found are the
+// recordRequired sets OmittedMatches and OnRequestMatches for one pattern under `require`. found has the indexes of the
 // pattern's matches.
 func (p *patterns) recordRequired(from int, pattern model.Ref, found []int) {
 	f := &p.in.Resources[from].Footprint

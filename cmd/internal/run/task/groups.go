@@ -46,7 +46,7 @@ func (c *Call) ListNotes(p *scope.Project, hasTerminal bool) []model.Problem {
 			notes = append(notes, newNote(group, describeLeftOut(leftOut), adviseOnPattern))
 		}
 	}
-	notes = append(notes, noteIdlePatterns(p.Whole, selected)...)
+	notes = append(notes, noteOnRequestPatterns(p.Whole, selected)...)
 	hasOrders := slices.ContainsFunc(p.Manifest.Resources, func(r model.Resource) bool { return r.Precedes != nil })
 	if c == nil {
 		return slices.Concat(notes, noteOvertaken(p.Manifest), noteListedOrders(p.Manifest, nil))
@@ -106,9 +106,9 @@ func listLeftOut(whole *model.Manifest, group *model.Resource, selected map[stri
 	return ids, isEmpty
 }
 
-// noteIdlePatterns returns a note for each selected command with a pattern under `require` that matches only commands on request.
+// noteOnRequestPatterns returns a note for each selected command with a pattern under `require` that matches only commands on request.
 // Unlike a group, such a command is not refused, because settle 0.10 runs it.
-func noteIdlePatterns(whole *model.Manifest, selected map[string]bool) (notes []model.Problem) {
+func noteOnRequestPatterns(whole *model.Manifest, selected map[string]bool) (notes []model.Problem) {
 	for n := range whole.Resources {
 		r := &whole.Resources[n]
 		if r.Footprint.OnRequestMatches == nil || r.Type != "exec" || r.Footprint.IsGroup || r.IsDisabled() || !selected[r.ID()] {
@@ -121,7 +121,7 @@ func noteIdlePatterns(whole *model.Manifest, selected map[string]bool) (notes []
 		}
 		edit := "list their exact names"
 		if !r.OnRequest { // only a command on request may require them by name
-			edit = "call a group whose steps have them before " + r.Name
+			edit = "call a group whose steps list them before " + r.Name
 		}
 		notes = append(notes, newNote(r, describeLeftOut(leftOut), "to run them, "+edit+"; if they need not run, delete the pattern"))
 	}

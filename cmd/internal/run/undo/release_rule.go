@@ -46,7 +46,7 @@ func (h *Hold) ReviewRelease(c *Checkout, isSelected func(id string) bool) (reas
 	return ""
 }
 
-// dropDiffering removes the releases that differ from the hold, and returns the first difference.
+// dropDiffering removes from the hold each release that differs from the checkout, and returns the first difference.
 func (h *Hold) dropDiffering(c *Checkout, isSelected func(id string) bool) (reason string) {
 	var heldCommands []*Hold                 // the unchanged releases with a command
 	var leavingFiles, unchangedFiles []*Hold // the releases without a command

@@ -42,7 +42,7 @@ func (c Config) Judge(user string, groups []string) Settings {
 	maps.Copy(values, matched)
 	s := newSettings(values, unknown)
 	if !unknown["allowusers"] && !unknown["allowgroups"] {
-		s.Excludes = recordIntendedExclusion(values, user, groups)
+		s.Excludes = findExclusion(values, user, groups)
 	}
 	return s
 }
@@ -78,8 +78,8 @@ func (s Settings) Get(key string) string { return strings.Join(s.values[key], " 
 // IsSet reports whether a setting has a value other than "none".
 func (s Settings) IsSet(key string) bool { return cmp.Or(s.Get(key), "none") != "none" }
 
-// recordIntendedExclusion returns the keyword, such as DenyUsers, that rejects a user from every address, or "".
-func recordIntendedExclusion(values map[string][]string, user string, groups []string) string {
+// findExclusion returns the keyword, such as DenyUsers, that rejects a user from every address, or "".
+func findExclusion(values map[string][]string, user string, groups []string) string {
 	allowed := slices.Clone(values["allowusers"])
 	for i, pattern := range allowed {
 		if at := strings.LastIndexByte(pattern, '@'); at >= 0 {
