@@ -109,6 +109,12 @@ func decodeLists(text []byte) map[string]string {
 	if crc32.ChecksumIEEE(text[len(header)+4:]) != binary.BigEndian.Uint32([]byte(rest[:4])) {
 		return lists
 	}
+	count := 0
+	for ahead := d; ahead.rest != "" && !ahead.failed; count++ { // growing the map would allocate it twice
+		ahead.text()
+		ahead.text()
+	}
+	lists = make(map[string]string, count)
 	for d.rest != "" && !d.failed {
 		id := d.text()
 		lists[id] = d.text()

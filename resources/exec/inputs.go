@@ -2,10 +2,6 @@ package exec
 
 import (
 	"context"
-	"crypto/hmac"
-	"crypto/sha256"
-	"encoding/base64"
-	"encoding/binary"
 	"fmt"
 	"path/filepath"
 	"strings"
@@ -186,16 +182,6 @@ func (i *inputs) read(ctx context.Context, dir string, creates []string, texts f
 		s.command, s.environment = sumTexts(key, d.command), sumTexts(key, d.environment)
 	}
 	return s, err
-}
-
-// sumTexts returns the sum of a list of texts. Two different lists have different sums.
-func sumTexts(key []byte, texts []string) string {
-	mac := hmac.New(sha256.New, key)
-	for _, text := range texts {
-		mac.Write(binary.AppendUvarint(nil, uint64(len(text))))
-		mac.Write([]byte(text))
-	}
-	return base64.RawURLEncoding.EncodeToString(mac.Sum(nil)[:16])
 }
 
 // warnChanged returns a warning when the inputs are others than those that were read before the
