@@ -43,8 +43,8 @@ type variablePath struct {
 	keys     string
 }
 
-// joinKeys converts the keys of an expression, such as ".sites.api", for variablePath.
-func joinKeys(written string) string { return strings.ReplaceAll(written, ".", "\x00") }
+// encodeKeys converts dotted keys, such as ".sites.api", to the format of variablePath.keys.
+func encodeKeys(written string) string { return strings.ReplaceAll(written, ".", "\x00") }
 
 // DigestUnevaluated returns model.Resource.Unevaluated for a declaration. It evaluates no expression, so the result does not
 // depend on `env.`, on facts or on `${self.dir}`.
@@ -76,7 +76,7 @@ func (e *Env) DigestLoop(f Frame, declared digests.Declaration, items []Item) {
 		w, key := &unevaluatedDigest{env: e, seen: map[variablePath]bool{}}, fmt.Sprint(items[n].Key)
 		switch {
 		case match != nil:
-			w.addVariable(f, variablePath{e.vars.find(f.Scope, match[1]), joinKeys(match[2]) + "\x00" + key})
+			w.addVariable(f, variablePath{e.vars.find(f.Scope, match[1]), encodeKeys(match[2]) + "\x00" + key})
 		case parse.Target(list).Kind != yaml.ScalarNode:
 			w.addNode(f, followKeys(list, []string{key}))
 		default: // the items of a computed list have no definition of their own
@@ -127,7 +127,7 @@ func (w *unevaluatedDigest) addText(f Frame, text string, isJinja bool) {
 	for _, match := range reference().FindAllStringSubmatch(text, -1) {
 		first, _, _ := strings.Cut(match[1], "-") // the dash may be a minus sign
 		v := cmp.Or(w.env.vars.find(f.Scope, match[1]), w.env.vars.find(f.Scope, first))
-		w.addVariable(f, variablePath{v, joinKeys(match[2])})
+		w.addVariable(f, variablePath{v, encodeKeys(match[2])})
 	}
 }
 

@@ -109,8 +109,8 @@ func decodeLists(text []byte) map[string]string {
 	if crc32.ChecksumIEEE(text[len(header)+4:]) != binary.BigEndian.Uint32([]byte(rest[:4])) {
 		return lists
 	}
-	count := 0
-	for ahead := d; ahead.rest != "" && !ahead.failed; count++ { // growing the map would allocate it twice
+	count := 0 // count the entries first, so that the map is allocated once
+	for ahead := d; ahead.rest != "" && !ahead.failed; count++ {
 		ahead.text()
 		ahead.text()
 	}

@@ -10,7 +10,7 @@ import (
 	"sync"
 )
 
-// keyedHash is an HMAC with its key and a buffer. A new HMAC for each of 10,000 commands would add 5 MB to a run.
+// keyedHash is a reusable HMAC with its key and a scratch buffer. Reuse saves 5 MB in a run of 10,000 commands.
 type keyedHash struct {
 	key    []byte
 	mac    hash.Hash

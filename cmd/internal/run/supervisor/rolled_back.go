@@ -59,7 +59,7 @@ func (s *Supervisor) reviveHolds(ctx context.Context) {
 }
 
 // addRevived adds a revived hold. It merges the releases of one rollback, so that the report has one line for them.
-// While a fact is unread, they stay separate, because ReviewWithFacts may drop only some of them.
+// If Facts.Unread is not empty, each release keeps its own hold, because ReviewWithFacts may end only some of the holds.
 func (s *Supervisor) addRevived(h *holdState) {
 	last, mayMerge := len(s.holds)-1, len(s.run.Project.Facts.Unread) == 0
 	if mayMerge && last >= 0 && s.holds[last].isRevived && s.holds[last].found.Run == h.found.Run {

@@ -106,8 +106,8 @@ func listLeftOut(whole *model.Manifest, group *model.Resource, selected map[stri
 	return ids, isEmpty
 }
 
-// noteOnRequestPatterns returns a note for each selected command with a pattern under `require` that matches only commands on request.
-// Unlike a group, such a command is not refused, because settle 0.10 runs it.
+// noteOnRequestPatterns returns a note for each selected command with a pattern under `require` that matches only commands
+// with `on_request`. Unlike a group, such a command is not refused, because settle 0.10 runs it.
 func noteOnRequestPatterns(whole *model.Manifest, selected map[string]bool) (notes []model.Problem) {
 	for n := range whole.Resources {
 		r := &whole.Resources[n]
