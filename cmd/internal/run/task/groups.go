@@ -123,7 +123,7 @@ func noteOnRequestPatterns(whole *model.Manifest, selected map[string]bool) (not
 		if !r.OnRequest { // only a command on request may require them by name
 			edit = "call a group whose steps list them before " + r.Name
 		}
-		notes = append(notes, newNote(r, describeLeftOut(leftOut), "to run them, "+edit+"; if they need not run, delete the pattern"))
+		notes = append(notes, newNote(r, describeLeftOut(leftOut), "to run them, "+edit+"; to only order them, write each name with * at its end"))
 	}
 	return notes
 }
