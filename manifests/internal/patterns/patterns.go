@@ -78,7 +78,7 @@ func (p *patterns) recordRequired(from int, pattern model.Ref, found []int) {
 		return
 	}
 	// A whole name with *, such as exec#package*, is the documented way to order two commands without requesting one.
-	if slices.ContainsFunc(found, func(n int) bool { return p.in.Resources[n].Name+"*" == pattern.Name }) {
+	if slices.ContainsFunc(found, func(n int) bool { return n != from && p.in.Resources[n].Name+"*" == pattern.Name }) {
 		return
 	}
 	for _, n := range found {

@@ -108,6 +108,7 @@ func listLeftOut(whole *model.Manifest, group *model.Resource, selected map[stri
 
 // noteOnRequestPatterns returns a note for each selected command with a pattern under `require` that matches only commands
 // with `on_request`. Unlike a group, such a command is not refused, because settle 0.10 runs it.
+// A pattern that is another command's whole name followed by * gets no note, because it only sets an order.
 func noteOnRequestPatterns(whole *model.Manifest, selected map[string]bool) (notes []model.Problem) {
 	for n := range whole.Resources {
 		r := &whole.Resources[n]
@@ -123,7 +124,7 @@ func noteOnRequestPatterns(whole *model.Manifest, selected map[string]bool) (not
 		if !r.OnRequest { // only a command on request may require them by name
 			edit = "call a group whose steps list them before " + r.Name
 		}
-		notes = append(notes, newNote(r, describeLeftOut(leftOut), "to run them, "+edit+"; to only order them, write each name with * at its end"))
+		notes = append(notes, newNote(r, describeLeftOut(leftOut), "to run them, "+edit+"; if they should only run first when you call them too, write each name with * at its end"))
 	}
 	return notes
 }
