@@ -9,7 +9,7 @@ import (
 )
 
 // Guards are the properties that decide whether a command has to run. They are
-// the table for commands (cmd/settle/docs/deciding.md), for apply and
+// the table for commands (cmd/settle/docs/reference/deciding.md), for apply and
 // plan and for every type that has these properties.
 type Guards struct {
 	OnRefresh   OnRefresh

@@ -5,7 +5,7 @@ package model
 //
 //	if model.ExpiresLeavers.In(manifest.Edition) {
 //
-// The rules follow the tables in the manual's editions.md. Script types read the edition from SETTLE_EDITION.
+// The rules follow the tables in the manual's upgrading.md. Script types read the edition from SETTLE_EDITION.
 type EditionRule int
 
 // In reports whether the rule applies in an edition. 0 counts as edition 1.

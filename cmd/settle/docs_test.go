@@ -32,8 +32,8 @@ func readPagesOf(t *testing.T, programs string) map[string]string {
 	if err != nil || len(names) < 6 {
 		t.Fatalf("%d pages, %v", len(names), err)
 	}
-	servers, _ := filepath.Glob(filepath.Join(top, "cmd", "settle", "docs", "servers", "*.md")) // the pattern is valid
-	names = append(names, servers...)
+	inFolders, _ := filepath.Glob(filepath.Join(top, "cmd", "settle", "docs", "*", "*.md")) // the pattern is valid
+	names = append(names, inFolders...)
 	pages := map[string]string{}
 	for _, name := range append([]string{"README.md", "CHANGELOG.md"}, forMaintainers...) {
 		names = append(names, filepath.Join(top, name))
@@ -150,7 +150,7 @@ func TestDocsKnowEveryExitCode(t *testing.T) {
 		t.Fatalf("only %d exit codes were found", len(codes))
 	}
 	number := regexp.MustCompile(`\d+`)
-	for _, name := range []string{"cmd/settle/docs/reference.md"} {
+	for _, name := range []string{"cmd/settle/docs/reference/reference.md"} {
 		_, rest, ok := strings.Cut(docPages(t)[name], "\n| exit |")
 		if !ok {
 			t.Fatalf("%s has no table of exit codes", name)

@@ -302,7 +302,7 @@ func TestTheEngineNamesNoType(t *testing.T) {
 
 // The reference page lists every command and flag of the grammar.
 func TestReferenceHasEveryCommandAndFlag(t *testing.T) {
-	text := readPage(t, "reference.md") + readPage(t, "servers/server-reference.md")
+	text := readPage(t, "reference/reference.md") + readPage(t, "servers/server-reference.md")
 	k := commandModel()
 	var check func(node *kong.Node)
 	check = func(node *kong.Node) {

@@ -30,7 +30,7 @@ const (
 
 // The reference's tables of properties are those of the program.
 func TestReferenceHasTheTablesOfProperties(t *testing.T) {
-	checkGenerated(t, "properties.md", commandTables())
+	checkGenerated(t, "reference/properties.md", commandTables())
 	checkGenerated(t, "servers/server-properties.md", serverTables())
 }
 
@@ -133,7 +133,7 @@ func propertyTables(isFirstBook bool) string {
 // Every type, property and key that the program explains stands in the
 // reference, under the type it belongs to.
 func TestReferenceHasEveryProperty(t *testing.T) {
-	text := readPage(t, "properties.md") + readPage(t, "servers/server-properties.md")
+	text := readPage(t, "reference/properties.md") + readPage(t, "servers/server-properties.md")
 	for _, p := range manifests.Explained(typetable.ShippedTypes()) {
 		typ, name, dotted := strings.Cut(p.Name, ".")
 		switch {
@@ -171,7 +171,7 @@ func TestEveryExitCodeIsInTheReference(t *testing.T) {
 		for _, code := range strings.Split(e.Name, ", ") {
 			listed[code] = true
 		}
-		if !strings.Contains(section(readPage(t, "reference.md"), "## Exit codes"), "\n| "+e.Name+" | ") {
+		if !strings.Contains(section(readPage(t, "reference/reference.md"), "## Exit codes"), "\n| "+e.Name+" | ") {
 			t.Errorf("reference.md lacks exit %s", e.Name)
 		}
 	}
@@ -208,7 +208,7 @@ func TestEveryEnvironmentVariableIsInTheReference(t *testing.T) {
 	listed := map[string]bool{}
 	var all strings.Builder
 	const heading = "## Environment variables"
-	documented := section(readPage(t, "reference.md"), heading) + section(readPage(t, "servers/server-reference.md"), heading)
+	documented := section(readPage(t, "reference/reference.md"), heading) + section(readPage(t, "servers/server-reference.md"), heading)
 	for _, e := range environmentVariables {
 		all.WriteString(e.Name + " " + e.Meaning + "\n")
 		if !strings.Contains(documented, "`"+e.Name+"`") {

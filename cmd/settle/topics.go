@@ -16,7 +16,7 @@ import (
 	fleet "github.com/settle-cm/settle/cmd/settle-fleet/docs"
 )
 
-//go:embed docs/*.md docs/servers/*.md
+//go:embed docs/*.md docs/reference/*.md docs/servers/*.md
 var pageFiles embed.FS
 
 //go:embed docs/moved.txt
@@ -24,7 +24,7 @@ var movedTopics string
 
 // commandTopics maps a command to the manual page that its help and error messages refer to.
 var commandTopics = map[string]string{
-	"access": "logins", "undo": "undo-guide", "capture": "capture-guide", "run": "ssh", "secret": "secrets", "type": "roles", "helper": "provision",
+	"access": "logins", "undo": "undo-reference", "capture": "capture-guide", "run": "ssh", "secret": "secrets", "type": "roles", "helper": "provision",
 	"restore": "removing", "owed": "daily", "forget": "daily", "pause": "daily", "resume": "daily", "history": "daily", "show": "daily",
 	"status": "daily", "check": "alerts", "type add": "catalogue", "type update": "catalogue", "type list": "catalogue",
 	"gather": "rollouts", "import": "from-ansible",
@@ -92,9 +92,10 @@ func (a *app) runPager(text string) bool {
 
 func (a *app) openManual() *manual.Manual {
 	commands, _ := fs.Sub(pageFiles, "docs") // cannot fail for a valid name
+	reference, _ := fs.Sub(commands, "reference")
 	servers, _ := fs.Sub(commands, "servers")
 	return &manual.Manual{
-		Folders: []fs.FS{commands, servers, fleet.Pages}, Commands: listCommandNames(), Moved: listMovedTopics(),
+		Folders: []fs.FS{commands, reference, servers, fleet.Pages}, Commands: listCommandNames(), Moved: listMovedTopics(),
 		Columns: min(max(cmp.Or(a.columns, 80), 40), 100), Color: a.color,
 	}
 }

@@ -39,7 +39,7 @@ func checkAhead(ctx context.Context, spec model.Spec, ask model.Ask) (d model.De
 	return d, len(d.Read) == 0 && ask.Refresh != model.Yes && ask.Unfinished == "", err
 }
 
-// decide decides by creates and guards, after the table in docs/deciding.md.
+// decide decides by creates and guards, after the table in docs/reference/deciding.md.
 func (c *command) decide(ctx context.Context, ask model.Ask) (model.Decision, error) {
 	if c.hasRun(ask) {
 		return model.Decision{Reason: "it has run before the reboot"}, nil

@@ -38,7 +38,7 @@ func TopicOf(r *model.Report) string {
 	case hasFailed(r, model.CheckOthers), hasFailed(r, model.CheckOnlyFrom):
 		return "logins#who-must-stay-out"
 	case r.Held != nil || r.Undo != nil:
-		return "undo-guide"
+		return "undo-reference"
 	case r.CountFailedChecks() > len(r.ListEarlyChecks()):
 		return "checks"
 	case slices.ContainsFunc(r.Problems, func(p model.Problem) bool { return strings.HasSuffix(p.File, ".age") }):

@@ -23,7 +23,7 @@ func TestMain(m *testing.M) { settletest.UnlessShort(m, settletest.Main) }
 // pages returns the text of each page by its path, seen from the repository's top.
 func pages(t *testing.T) map[string]string {
 	t.Helper()
-	names := slices.Concat(listFiles(t, firstBook+"/*.md"), listFiles(t, secondBook+"/*.md"))
+	names := slices.Concat(listFirstBook(t), listFiles(t, secondBook+"/*.md"))
 	texts := map[string]string{}
 	for _, name := range append(names, "README.md", "CONTRIBUTING.md", "cmd/ARCHITECTURE.md") {
 		text, err := os.ReadFile(filepath.Join(top, filepath.FromSlash(name)))
@@ -53,15 +53,17 @@ func makeRoot(t *testing.T) string {
 
 // Every block of a page is run and has to do what the page shows, or says why not.
 func TestPages(t *testing.T) {
-	first := append(listPart(t, index, "Start"), "README.md")
+	first := []string{"README.md", firstBook + "/install.md", firstBook + "/ten-minutes.md"}
 	for name, text := range pages(t) {
 		t.Run(path.Base(name), func(t *testing.T) {
 			if !slices.Contains(first, name) {
 				tier.RequireLong(t, "all pages take half a minute")
 			}
 			t.Parallel()
-			if _, err := exec.LookPath("python3"); err != nil && strings.Contains(text, "python3") {
-				t.Skip("no python3 here")
+			for program, usage := range map[string]string{"python3": "python3", "npm": "\nnpm install"} {
+				if _, err := exec.LookPath(program); err != nil && strings.Contains(text, usage) {
+					t.Skip("no " + program + " here")
+				}
 			}
 			tried, right, wrong := tryPage(text, func() string { return makeRoot(t) })
 			if *settletest.Update && right != text {

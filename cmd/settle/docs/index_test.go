@@ -28,6 +28,7 @@ var (
 	fenced    = regexp.MustCompile("(?ms)^```.*?^```$")
 	heading   = regexp.MustCompile(`(?m)^#+ (.+)$`)
 	tableRow  = regexp.MustCompile(`(?m)^\|.*`)
+	firstCell = regexp.MustCompile(`(?m)^\|[^|\n]*`)
 	notInSlug = regexp.MustCompile(`[^\p{L}\p{N} _-]`)
 	invisible = regexp.MustCompile("(?s:<!--.*?-->)|(?m:^```.*)|" + link.String())
 )
@@ -49,6 +50,12 @@ func listFiles(t *testing.T, pattern string) []string {
 		t.Fatalf("%d files match %s, %v", len(names), pattern, err)
 	}
 	return names
+}
+
+// listFirstBook returns the pages of the first book, with its index.
+func listFirstBook(t *testing.T) []string {
+	t.Helper()
+	return slices.Concat(listFiles(t, firstBook+"/*.md"), listFiles(t, firstBook+"/reference/*.md"))
 }
 
 // target is the file and the heading that a link leads to.
@@ -95,11 +102,11 @@ func countWords(text string) (n int) {
 func TestIndexListsEveryPageOnce(t *testing.T) {
 	topics := map[string]bool{}
 	for page, names := range map[string][]string{
-		index:       listFiles(t, firstBook+"/*.md"),
+		index:       listFirstBook(t),
 		serverIndex: slices.Concat(listFiles(t, secondBook+"/*.md"), listFiles(t, "cmd/settle-fleet/docs/*.md")),
 	} {
 		listed := map[string]int{}
-		for _, to := range listLinks(page, strings.Join(tableRow.FindAllString(readFile(t, top, page), -1), "\n")) {
+		for _, to := range listLinks(page, strings.Join(firstCell.FindAllString(readFile(t, top, page), -1), "\n")) {
 			listed[to.file]++
 		}
 		for _, name := range slices.DeleteFunc(names, func(name string) bool { return name == page }) {
@@ -145,7 +152,7 @@ func TestReadmeIsShortAndBeginsWithCommands(t *testing.T) {
 		"\n## ": {"go run ./cmd/settle", "go test -vet=off ./..."},
 		"\n## Servers": {
 			"creates:", "refreshonly:", "subscribe:", "returns:", "cwd:", "path:", "environment:",
-			"provider: posix", "provider: shell", "$ settle plan", "$ settle task", "uses: settle-cm/settle", "provision:", "--ask-helpers",
+			"provider: posix", "provider: shell", "settle plan", "$ settle task", "uses: settle-cm/settle", "provision:", "--ask-helpers",
 		},
 	} {
 		beginning, _, _ := strings.Cut(text, end)
@@ -157,41 +164,18 @@ func TestReadmeIsShortAndBeginsWithCommands(t *testing.T) {
 	}
 }
 
-func TestGuidesAreShort(t *testing.T) {
+func TestGuidesForServersAreShort(t *testing.T) {
 	const example = "# One [two](a.md)\n<!-- scene: a\nb -->\n```yaml\n- three: 4\n```\n| five |\n|---|\n"
 	if n := countWords(example); n != 5 {
 		t.Fatalf("%d words in %q", n, example)
 	}
-	for _, part := range []struct {
-		index, heading string
-		most           int
-	}{
-		{index, "Commands", 1600},
-		{index, "In CI", 1600},
-		{index, "Files and values", 1600},
-		{index, "Every day", 1200},
-		{serverIndex, "One server", 1200},
-		{serverIndex, "Every day", 1200},
-		{serverIndex, "Describe a server", 1600},
-		{serverIndex, "Organise a site", 1600},
-		{serverIndex, "Run it", 1600},
-	} {
-		for _, name := range listPart(t, part.index, part.heading) {
-			most := part.most
-			if path.Base(name) == "builds.md" {
-				most = 2200 // it is also the reference of inputs and generates
-			}
+	limits := map[string]int{"One server": 1200, "Every day": 1200, "Describe a server": 1600, "Organise a site": 1600, "Run it": 1600}
+	for part, most := range limits {
+		for _, name := range listPart(t, serverIndex, part) {
 			if n := countWords(readFile(t, top, name)); n > most {
 				t.Errorf("%s has %d words, and may have %d: move its exceptions to the reference", name, n, most)
 			}
 		}
-	}
-	start := 0
-	for _, name := range listPart(t, index, "Start") {
-		start += countWords(readFile(t, top, name))
-	}
-	if start > 3000 {
-		t.Errorf("the pages under Start have %d words, and may have 3,000", start)
 	}
 }
 

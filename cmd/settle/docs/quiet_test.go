@@ -25,8 +25,8 @@ settle() {
 // remark matches a note, a warning or a line of the log.
 var remark = regexp.MustCompile(`(?im)^(note|warn|info|erro).*`)
 
-// endOfHold matches the note that reports the fix of a rolled-back release, which a page shows on purpose.
-var endOfHold = regexp.MustCompile(`(?m)^note: the hold of run \S+ ends.*`)
+// ofRollback matches the notes of a manual rollback, and of the fix of a rolled-back release. A page shows them on purpose.
+var ofRollback = regexp.MustCompile(`(?m)^note: (the hold of run \S+ ends|settle undo runs no checks).*`)
 
 func TestProvisionExamplePrintsNoNote(t *testing.T) {
 	t.Parallel()
@@ -38,7 +38,7 @@ func TestProvisionExamplePrintsNoNote(t *testing.T) {
 
 func TestFirstExamplesPrintNoNote(t *testing.T) {
 	t.Parallel()
-	for page, wantApplies := range map[string]int{top + "/README.md": 3, "exec.md": 8, "deploy.md": 7, "provision.md": 2} {
+	for page, wantApplies := range map[string]int{top + "/README.md": 3, "exec.md": 7, "builds.md": 6, "deploy.md": 7, "provision.md": 2} {
 		t.Run(filepath.Base(page), func(t *testing.T) {
 			t.Parallel()
 			text := readFile(t, ".", page)
@@ -46,7 +46,7 @@ func TestFirstExamplesPrintNoNote(t *testing.T) {
 				t.Skip("no python3 in /usr/bin")
 			}
 			out := runUnprivileged(t, planningSettle+scriptOfPage(t, text))
-			if found := remark.FindAllString(endOfHold.ReplaceAllString(out, ""), -1); found != nil {
+			if found := remark.FindAllString(ofRollback.ReplaceAllString(out, ""), -1); found != nil {
 				t.Errorf("the page prints:\n%s", strings.Join(found, "\n"))
 			}
 			if applies := strings.Count(out, " unchanged in "); applies < wantApplies {

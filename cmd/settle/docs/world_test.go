@@ -18,6 +18,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/kballard/go-shellquote"
 	"gopkg.in/yaml.v3"
 
 	"github.com/settle-cm/settle/cmd/internal/settletest"
@@ -51,12 +52,47 @@ func newDocWorld(root string) (*docWorld, error) {
 			return nil, err
 		}
 	}
+	if err := w.addBuildTools(); err != nil {
+		return nil, err
+	}
 	out, err := findPython()
 	if err != nil {
 		return w, nil // no Python here
 	}
 	w.python = strings.TrimSpace(string(out)) // not a shim that needs its home
 	return w, executable.Write(filepath.Join(w.bin(), "python3"), []byte("#!/bin/sh\nexec "+w.python+" \"$@\"\n"), 0o755)
+}
+
+// noTelemetry keeps go from writing into HOME, which its background process would also do after the test.
+const noTelemetry = "XDG_CONFIG_HOME=" + os.DevNull
+
+// findGo returns the settings of the tests' own go, one on each line. With the same cache and flags, a scene does not
+// compile the standard library again.
+var findGo = sync.OnceValues(func() ([]byte, error) {
+	return exec.Command("env", noTelemetry, "go", "env", "GOROOT", "GOCACHE", "GOFLAGS", "CGO_ENABLED").Output()
+})
+
+// addBuildTools gives the scene go, and node and npm if the machine has them. The recipes use them.
+func (w *docWorld) addBuildTools() error {
+	out, err := findGo()
+	if err != nil {
+		return err
+	}
+	env := strings.Split(string(out), "\n")
+	scripts := map[string]string{
+		"go": shellquote.Join("env", noTelemetry, "GOCACHE="+env[1], "GOFLAGS="+env[2], "CGO_ENABLED="+env[3], env[0]+"/bin/go"),
+	}
+	for _, name := range []string{"node", "npm"} {
+		if program, err := exec.LookPath(name); err == nil {
+			scripts[name] = shellquote.Join("env", "npm_config_update_notifier=false", program)
+		}
+	}
+	for name, command := range scripts {
+		if err := executable.Write(filepath.Join(w.bin(), name), []byte("#!/bin/sh\nexec "+command+" \"$@\"\n"), 0o755); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // command is a program of the scene, with nothing of our own environment.

@@ -8,7 +8,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/report/columns"
 )
 
-// describedGroups is how many index groups Overview shows with summaries: getting started, and the guides to commands.
+// describedGroups is how many index groups Overview shows with summaries: the two parts of the guide.
 const describedGroups = 2
 
 // Index lists each topic with its summary.

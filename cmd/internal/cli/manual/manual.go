@@ -40,7 +40,7 @@ var indexFiles = map[string]string{index: "README.md", serverIndex: "servers/REA
 // The sections of these pages, such as package or exit-codes, are topics by themselves.
 var (
 	propertyPages  = []string{"properties", "server-properties"}
-	referencePages = []string{"reference", "server-reference"}
+	referencePages = []string{"reference", "ci-reference", "server-reference"}
 )
 
 // guideSuffix is appended to the topic of a page that has the same name as a command.

@@ -16,7 +16,7 @@ type block struct {
 	rows    [][]string // table rows, header first
 }
 
-// toTop is the relative path from a page of the first book to the repository root.
+// toTop is the relative path from a page of the guide to the repository root.
 const toTop = "../../../"
 
 var (

@@ -209,12 +209,13 @@ func TestAPlanDoesNotSayThatItHasRenamed(t *testing.T) {
 func findMessages(t *testing.T, pattern string) []string {
 	t.Helper()
 	var messages []string
-	for _, name := range []string{"identity.md", "servers/server-identity.md"} {
+	for _, name := range []string{"reference/state-reference.md", "servers/server-identity.md"} {
 		page, err := os.ReadFile("../../../settle/docs/" + name)
 		if err != nil {
 			t.Fatal(err)
 		}
-		for _, found := range regexp.MustCompile(pattern).FindAllStringSubmatch(string(page), -1) {
+		_, text, _ := strings.Cut(string(page), " The usual messages\n") // the tables before it have no messages
+		for _, found := range regexp.MustCompile(pattern).FindAllStringSubmatch(text, -1) {
 			messages = append(messages, found[1])
 		}
 	}
