@@ -57,6 +57,8 @@ func (s *Supervisor) reportCheck(a verdict.Answer) {
 	if c.Status == model.CheckPassed {
 		if c.Awaits = strings.Join(s.listAwaited(&a), ", "); c.Awaits != "" {
 			c.Status, c.Reason = model.CheckUnasked, "it may have tested the previous release, because "+c.Awaits+" has not run"
+			s.run.Alert(c.Awaits+" is still owed a refresh, so "+c.ID+" may have tested the previous release",
+				"a task runs no subscribers: name them in the call, or call a group that requires them")
 		}
 	}
 	c.IsEdited = s.judge.IsEdited(a.ID)
