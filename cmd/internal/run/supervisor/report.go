@@ -55,10 +55,10 @@ func (s *Supervisor) reportCheck(a verdict.Answer) {
 	case model.CheckUnasked:
 	}
 	if c.Status == model.CheckPassed {
-		if c.Awaits = strings.Join(s.listAwaited(&a), ", "); c.Awaits != "" {
+		awaited := s.listAwaited(&a)
+		if c.Awaits = strings.Join(awaited, ", "); c.Awaits != "" {
 			c.Status, c.Reason = model.CheckUnasked, "it may have tested the previous release, because "+c.Awaits+" has not run"
-			s.run.Alert(c.Awaits+" is still owed a refresh, so "+c.ID+" may have tested the previous release",
-				"a task runs no subscribers: name them in the call, or call a group that requires them")
+			s.noteUnselected(c.ID, awaited)
 		}
 	}
 	c.IsEdited = s.judge.IsEdited(a.ID)
@@ -70,6 +70,17 @@ func (s *Supervisor) reportCheck(a verdict.Answer) {
 		c.Before = model.CheckFailed
 	}
 	s.run.Report().Checks = append(s.run.Report().Checks, c)
+}
+
+// noteUnselected adds a note if a health check awaits subscribers that the task has not selected. --quiet prints it too,
+// because the task exits 0. A selected subscriber that has failed or was skipped already has a row.
+func (s *Supervisor) noteUnselected(check string, awaited []string) {
+	unselected := slices.DeleteFunc(slices.Clone(awaited), s.isSelected)
+	if len(unselected) == 0 {
+		return
+	}
+	s.run.Alert(check+" may have tested the previous release, because a refresh is still owed to "+strings.Join(unselected, ", "),
+		"name each subscriber after the deployment in the call, or call a group that requires both")
 }
 
 // plansInstanceOf reports whether the plan would create a resource in the role instance that defines the health check.
