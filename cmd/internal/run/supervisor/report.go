@@ -58,7 +58,7 @@ func (s *Supervisor) reportCheck(a verdict.Answer) {
 		awaited := s.listAwaited(&a)
 		if c.Awaits = strings.Join(awaited, ", "); c.Awaits != "" {
 			c.Status, c.Reason = model.CheckUnasked, "it may have tested the previous release, because "+c.Awaits+" has not run"
-			s.noteUnselected(c.ID, awaited)
+			s.noteAwaited(c.ID, awaited)
 		}
 	}
 	c.IsEdited = s.judge.IsEdited(a.ID)
@@ -72,15 +72,26 @@ func (s *Supervisor) reportCheck(a verdict.Answer) {
 	s.run.Report().Checks = append(s.run.Report().Checks, c)
 }
 
-// noteUnselected adds a note if a health check awaits subscribers that the task has not selected. --quiet prints it too,
-// because the task exits 0. A selected subscriber that has failed or was skipped already has a row.
-func (s *Supervisor) noteUnselected(check string, awaited []string) {
-	unselected := slices.DeleteFunc(slices.Clone(awaited), s.isSelected)
-	if len(unselected) == 0 {
+// noteAwaited adds a note about the subscribers that a task has left out, or has named before the deployment. --quiet prints
+// it too, because the task exits 0.
+func (s *Supervisor) noteAwaited(check string, awaited []string) {
+	leftOut := slices.DeleteFunc(slices.Clone(awaited), s.hasUnsuccessfulRow)
+	if len(leftOut) == 0 {
 		return
 	}
-	s.run.Alert(check+" may have tested the previous release, because a refresh is still owed to "+strings.Join(unselected, ", "),
-		"name each subscriber after the deployment in the call, or call a group that requires both")
+	s.run.Alert(check+" may have tested the previous release, because a refresh is still owed to "+strings.Join(leftOut, ", "),
+		"name each subscriber after the deployment in the call, or call a group that requires the deployment and its subscribers")
+}
+
+// hasUnsuccessfulRow reports whether the run has selected a resource that then failed, was skipped or was not reached.
+func (s *Supervisor) hasUnsuccessfulRow(id string) bool {
+	w := s.run.Walked
+	for n := range w.Results {
+		if w.Manifest.Resources[n].ID() == id {
+			return w.Results[n].Status != model.Changed && w.Results[n].Status != model.Stable
+		}
+	}
+	return false
 }
 
 // plansInstanceOf reports whether the plan would create a resource in the role instance that defines the health check.
