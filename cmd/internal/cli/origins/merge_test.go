@@ -32,6 +32,7 @@ func TestEachReleasedCatalogueHasTheRoleThatWasCopied(t *testing.T) {
 		"sha256:3c6bc40db9a4ae87401a3a66c3bf167248f422b2abb103d7dfbd43f980c98898", // by 0.8.0
 		"sha256:077fd24b01857e8be81cd2514e34e5243c246699f1262bcc5a6cf80380cbe707", // by 0.9.0
 		"sha256:077fd24b01857e8be81cd2514e34e5243c246699f1262bcc5a6cf80380cbe707", // by 0.10.0
+		"sha256:077fd24b01857e8be81cd2514e34e5243c246699f1262bcc5a6cf80380cbe707", // by 0.11.0
 	}
 	var kept []string
 	for _, roles := range catalogue.ListReleased() {
