@@ -1,6 +1,5 @@
 # The commands for working on settle. `settle task` lists them, as does `go run ./cmd/settle task`.
 # It has no name, so each clone has its own state. No command needs the lock, so any of them can run beside a long test.
-edition: 3
 defaults:
   exec:
     on_request: true # settle apply runs nothing here

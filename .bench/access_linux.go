@@ -64,7 +64,7 @@ func (b *box) bootWithFirewall() error {
 
 func (b *box) declareAdmins(n int) error {
 	var names []string
-	users := "edition: 3\nresources:\n"
+	users := "resources:\n"
 	for i := 1; i <= n; i++ {
 		names = append(names, fmt.Sprint("admin", i))
 		users += fmt.Sprintf("  - user: [admin%d: {groups: [sudo], ssh_keys: [KEY]}]\n", i)

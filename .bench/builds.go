@@ -15,7 +15,7 @@ import (
 // every such directory, so each build depends on all earlier builds.
 func buildsWithDirectories(l *lab, n int) ([]program, error) {
 	var text strings.Builder
-	text.WriteString("edition: 3\nresources:\n- exec:\n")
+	text.WriteString("resources:\n- exec:\n")
 	for i := range n {
 		fmt.Fprintf(&text, "  - b%d: {provider: shell, command: mkdir -p out%[1]d && cp s%[1]d.go out%[1]d/app, ", i)
 		fmt.Fprintf(&text, "inputs: '**/*.go', generates: out%d}\n", i)

@@ -68,7 +68,7 @@ func cases(quick bool) []benchCase {
 		{"files", "files that settle has created: nothing to do", size(1000, 10_000), convergedFiles},
 		{"new-files", "files that are missing: each is written and synced", size(100, 1000), newFiles},
 		{"files-plan", "files in a missing directory, planned", []int{size(100, 2500)[0], size(400, 10_000)[0]}, plannedFiles},
-		{"undo-converged", "files in edition 3: nothing to do", size(1000, 10_000), convergedWithUndo},
+		{"undo-converged", "files with and without an undo record: nothing to do", size(1000, 10_000), convergedWithUndo},
 		{"undo", "files that are replaced, without a record and with one, and then undone", size(100, 1000), replacedFiles},
 		{"run", "times /bin/true, its output captured", runs, runAll},
 		{"chain", "times /bin/true, each refreshed by the one before", chain, refreshed(chained)},

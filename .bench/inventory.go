@@ -32,7 +32,7 @@ func shareOfHost(l *lab, n int) ([]program, error) {
 	for _, input := range [][2]string{
 		{"hosts.ini", inventoryOf(n)},
 		{"peers.j2", "{% for name in groups.group0 %}\n{{ hostvars[name].ansible_host }}:{{ hostvars[name].port }}\n{% endfor %}\n"},
-		{"settle.yaml", "edition: 2\nhosts: hosts.ini\nresources: [file: [/nonexistent/peers: {jinja: peers.j2}]]\n"},
+		{"settle.yaml", "hosts: hosts.ini\nresources: [file: [/nonexistent/peers: {jinja: peers.j2}]]\n"},
 	} {
 		var err error
 		if file, err = l.write("settle", "inventory-share", n, input[0], input[1]); err != nil {
@@ -53,8 +53,7 @@ func addressesOfAll(l *lab, n int) ([]program, error) {
 		fmt.Fprintf(&hosts, "host%d\n", i)
 		fmt.Fprintf(&facts, "  host%d:\n    ipv4: %q\n", i, address)
 	}
-	const manifest = `edition: 3
-name: peers
+	const manifest = `name: peers
 hosts: hosts.ini
 resources:
   - file:

@@ -8,8 +8,7 @@ import (
 
 // libraryManifest declares ufw rules, PostgreSQL roles and databases, and cron jobs. The lists `many` and `few` set their
 // numbers.
-const libraryManifest = `edition: 3
-name: %s
+const libraryManifest = `name: %s
 vars: {many: [%s], few: [%s]}
 resources:
   - ufw_rule:

@@ -73,7 +73,7 @@ func (s *site) boot(n int) error {
 	if err != nil {
 		return err
 	}
-	const manifest = "edition: 3\nname: %s\nhosts: hosts.txt\n%s%s  - file: [peers: {path: \"${env.HOME}/%[1]s\", jinja: peers.j2}]\n"
+	const manifest = "name: %s\nhosts: hosts.txt\n%s%s  - file: [peers: {path: \"${env.HOME}/%[1]s\", jinja: peers.j2}]\n"
 	return errors.Join(
 		b.write("ssh/written/settle.yaml", fmt.Sprintf(manifest, "written", "", sshManifest)),
 		b.write("ssh/written/peers.j2", strings.Repeat("host "+benchKey+"\n", n)),

@@ -25,7 +25,7 @@ type versioned struct {
 func (l *lab) writeVersioned(name string, n int) (versioned, error) {
 	dir := filepath.Join(l.dir, fmt.Sprint(name, "-", n))
 	var text strings.Builder
-	text.WriteString("edition: 3\nvars: {version: old}\nresources:\n- file:\n")
+	text.WriteString("vars: {version: old}\nresources:\n- file:\n")
 	for k := range n {
 		fmt.Fprintf(&text, "  - %s/f%d: {content: \"file %[2]d, ${var.version}\\n\"}\n", dir, k)
 	}

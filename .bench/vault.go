@@ -65,7 +65,7 @@ func vaultValues(isInline bool, read int) func(*lab, int) ([]program, error) {
 				{"group_vars/all.yml", side[1]},
 				{"password", vaultPassword},
 				{"keys.j2", template.String()},
-				{"settle.yaml", "edition: 3\nhosts: hosts.ini\nvars:\n" + declared.String() + "resources: [file: [/tmp/settle-bench-keys: {jinja: keys.j2, mode: \"0600\"}]]\n"},
+				{"settle.yaml", "hosts: hosts.ini\nvars:\n" + declared.String() + "resources: [file: [/tmp/settle-bench-keys: {jinja: keys.j2, mode: \"0600\"}]]\n"},
 			} {
 				if file, err = l.write("settle", fmt.Sprint(kind, read, i), n, input[0], input[1]); err != nil {
 					return nil, err

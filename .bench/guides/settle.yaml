@@ -1,5 +1,4 @@
 # The server web1 of the guides in one file, as it is at their end.
-edition: 3
 name: server
 hosts: hosts.yaml
 prune: true

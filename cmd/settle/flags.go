@@ -51,7 +51,7 @@ type runFlags struct {
 	Prune    bool `help:"Remove what settle has created or owns for resources that have left the manifest."`
 	PruneNow bool `help:"Like --prune, but remove and purge first, whether or not the declared resources succeed."`
 
-	Undo  model.UndoMode `enum:",auto,manual,never" default:"" placeholder:"MODE" help:"auto (record the run, and undo it if it breaks a check, a service or the login), manual (only record) or never. Default: undo in the manifest, else auto (never, without edition: 3)."`
+	Undo  model.UndoMode `enum:",auto,manual,never" default:"" placeholder:"MODE" help:"auto (record the run, and undo it if it breaks a check, a service or the login), manual (only record) or never. Default: undo in the manifest, else auto."`
 	Again bool           `help:"Repeat changes that were undone. Also stop an old service again for a replacement that has failed."`
 	Older bool           `help:"Go on although this checkout lacks the commit that a host got last, and revert its changes."`
 	Adopt bool           `help:"Take over the state of another manifest with the same name, including its owed refreshes, or give a host its present name. A plan shows what that would prune."`

@@ -3,7 +3,7 @@
 //
 // # The head
 //
-// The "head" is the top-level keys that are needed before loading, such as `hosts`, `edition` and `name`. ReadHead uses the
+// The "head" is the top-level keys that are needed before loading, such as `hosts` and `name`. ReadHead uses the
 // parser, so YAML and JSON give the same result. After a syntax error, RecoverHead reads the keys line by line, for
 // commands that must work with a broken manifest. No other package searches a manifest's text for keys.
 //

@@ -38,7 +38,7 @@ func (n Need) readName(src manifests.Source) manifests.Result {
 	switch head := ReadHead(src); {
 	case head.isBroken, !head.HasName:
 		src.Bytes = keepNameLine(src.Bytes)
-	case head.Name != "": // another key, such as `edition`, may be invalid
+	case head.Name != "": // another key may be invalid
 		src.Bytes = []byte("name: " + strconv.Quote(head.Name))
 	}
 	if alone := readName(src); alone.Manifest != nil {

@@ -31,7 +31,7 @@ func (w *writer) include(names []string) error {
 		if w.Own {
 			keys = pruneKey + "\n" + keys
 		}
-		text := fmt.Sprintf("edition: 3\nname: %s%sinclude: # in the order that a new machine needs\n  - %s\n",
+		text := fmt.Sprintf("name: %s%sinclude: # in the order that a new machine needs\n  - %s\n",
 			encode(newScalar(cmp.Or(toName(w.Host, "-"), "server"))), keys, strings.Join(names, "\n  - "))
 		return w.create(filepath.Base(w.Manifest), []byte(text))
 	}

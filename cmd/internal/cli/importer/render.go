@@ -66,7 +66,7 @@ func (p *Project) render(d *draft, isTrial bool) string {
 		w.comment("", "The role depends on "+strings.Join(d.Needs, ", ")+". Each play lists its dependencies before it.")
 	}
 	w.key("description", str(describe(d)))
-	w.add("", "edition: 3\nexpressions: jinja")
+	w.add("", "expressions: jinja")
 	if d.Play != nil {
 		w.add("", "play: true")
 	}

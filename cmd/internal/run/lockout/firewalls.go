@@ -50,7 +50,7 @@ func lacksRules(ctx context.Context, w resources.World, name string) bool {
 	if sshd.Systemctl("is-enabled", name+".service") != nil {
 		return false
 	}
-	text := "{edition: 3, resources: [" + name + ": [firewall: {force: true}]]}" // force skips the test of sshd's port
+	text := "{resources: [" + name + ": [firewall: {force: true}]]}" // force skips the test of sshd's port
 	loaded, err := project.Read(ctx, manifests.Source{Path: name, Dir: "/", Bytes: []byte(text)}, project.ReadOptions{World: w})
 	if err != nil || loaded.Manifest == nil {
 		return false
