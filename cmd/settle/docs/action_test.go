@@ -80,8 +80,7 @@ func writeFile(t *testing.T, dir, name, text string) {
 // GitHub cancels a job by sending INT to the step's process alone. act cannot imitate that.
 func TestCancelledActionStopsCommandsAndWritesReports(t *testing.T) {
 	step := actionStep(t, "settle", map[string]string{"inputs.args": "--report junit=settle.xml"})
-	writeFile(t, step.Dir, "settle.yaml", `edition: 3
-resources:
+	writeFile(t, step.Dir, "settle.yaml", `resources:
   - exec:
       - deploy:
           provider: shell

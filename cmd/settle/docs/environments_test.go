@@ -32,7 +32,7 @@ func TestEnvironmentsGetTheirOwnSecrets(t *testing.T) {
 	typeBlock(&docBlock{text: "$ mkdir -p ~/.ssh && cp ~/demo-key ~/.ssh/id_ed25519\n"})
 	typeBlock(findBlock(t, "servers/application.md", "settle type add app"))
 	typeBlock(findBlock(t, "servers/application.md", "vars_from:"))
-	manifest := "edition: 3\nname: shop\ninclude: [shop.yaml]\nvars:\n"
+	manifest := "name: shop\ninclude: [shop.yaml]\nvars:\n"
 	for line := range strings.Lines(findBlock(t, "servers/roles.md", "overrides_from: env").text) {
 		if key, _, _ := strings.Cut(line, ":"); slices.Contains([]string{"  env", "hierarchy", "overrides_from"}, key) {
 			manifest += line

@@ -194,25 +194,6 @@ func TestCellsAreShort(t *testing.T) {
 	}
 }
 
-// A reader copies the examples, so each whole manifest has the current edition.
-func TestManifestsOfThePagesHaveTheEdition(t *testing.T) {
-	for name, text := range pages(t) {
-		blocks, err := parsePage(text)
-		if err != nil {
-			t.Fatalf("%s: %v", name, err)
-		}
-		for _, b := range blocks {
-			file, _ := b.mark("file")
-			lines := "\n" + b.text
-			isManifest := b.lang == "yaml" && strings.Contains(lines, "\nresources:") && path.Base(file) != "type.yaml"
-			isIncluded := file != "" && strings.Contains(text, "- file: "+file+"\n")
-			if isManifest && !isIncluded && !strings.Contains(lines, "\nedition: 3") {
-				t.Errorf("%s:%d: the manifest lacks edition: 3", name, b.line)
-			}
-		}
-	}
-}
-
 // The packages have another layout than the repository, so their links are checked there.
 func TestInstalledPagesHaveNoDeadLink(t *testing.T) {
 	dir := t.TempDir()

@@ -10,8 +10,7 @@ import (
 
 // uploadManifest publishes the file version. Its guard asks the target, so only the state shows that a reload is owed.
 // After the upload, it runs the script /srv/target/accident once.
-const uploadManifest = `edition: 3
-name: site
+const uploadManifest = `name: site
 resources:
   - exec:
       - upload:

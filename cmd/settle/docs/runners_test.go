@@ -90,8 +90,7 @@ type project struct {
 
 // siteManifest has a subscriber that fails while the file down exists, and prints serviceBanner.
 // Its guard records the checkout in which it runs.
-const siteManifest = `edition: 3
-name: site
+const siteManifest = `name: site
 prune: true
 resources:
   - exec:
