@@ -68,7 +68,8 @@ func TestRestoredFilesArePrunedAfterTheyWereDeclaredAgain(t *testing.T) {
 
 func TestAFileThatARestoreReplacedIsRestored(t *testing.T) {
 	eachReleaseWithRestoredFile(t, func(s site) {
-		run := s.run(0, `basename "$(dirname state/.backup/*/.settle-orphan)"`) // only this backup belongs to no apply
+		// Of the two backups with this directory, the backup of the restore belongs to no apply.
+		run := s.run(0, `cd state/.backup; for run in *; do if test -e $run/.settle-orphan && test -d $run/mnt/restored; then echo $run; fi; done`)
 		s.run(0, "settle restore --force "+strings.TrimSpace(run))
 		s.wantOutput("cd restored; stat -c %a back.conf; cat back.conf", "644\nby hand\n")
 	})
