@@ -19,9 +19,6 @@ import (
 //go:embed docs/*.md docs/reference/*.md docs/servers/*.md
 var pageFiles embed.FS
 
-//go:embed docs/moved.txt
-var movedTopics string
-
 // commandTopics maps a command to the manual page that its help and error messages refer to.
 var commandTopics = map[string]string{
 	"access": "logins", "undo": "undo-reference", "capture": "capture-guide", "run": "ssh", "secret": "secrets", "type": "roles", "helper": "provision",
@@ -95,20 +92,9 @@ func (a *app) openManual() *manual.Manual {
 	reference, _ := fs.Sub(commands, "reference")
 	servers, _ := fs.Sub(commands, "servers")
 	return &manual.Manual{
-		Folders: []fs.FS{commands, reference, servers, fleet.Pages}, Commands: listCommandNames(), Moved: listMovedTopics(),
+		Folders: []fs.FS{commands, reference, servers, fleet.Pages}, Commands: listCommandNames(),
 		Columns: min(max(cmp.Or(a.columns, 80), 40), 100), Color: a.color,
 	}
-}
-
-// listMovedTopics maps each help topic that has moved since an earlier release to its current location.
-func listMovedTopics() map[string]string {
-	moved := map[string]string{}
-	for line := range strings.Lines(movedTopics) {
-		if words := strings.Fields(line); len(words) == 2 {
-			moved[words[0]] = words[1]
-		}
-	}
-	return moved
 }
 
 // listCommandNames returns the top-level command names. It uses reflection, which is faster than building the kong grammar.

@@ -45,53 +45,75 @@ func TestHelpShowsEachPageWhole(t *testing.T) {
 	checkTopics(t, slices.Collect(maps.Keys(topics)))
 }
 
-func TestErrorsNameTopicsThatExist(t *testing.T) {
-	var topics []string
-	walkCode(t, "..", func(_ string, file *ast.File) {
-		for node := range ast.Preorder(file) {
-			call, ok := node.(*ast.CallExpr)
-			if !ok || !strings.HasSuffix(types.ExprString(call.Fun), ".See") {
-				continue
+func TestMessagesNameTopicsThatExist(t *testing.T) {
+	topics := slices.Collect(maps.Values(commandTopics))
+	for _, folder := range []string{"cmd", "manifests", "model", "providers", "resources"} {
+		walkCode(t, path.Join(top, folder), func(_ string, file *ast.File) {
+			for node := range ast.Preorder(file) {
+				topics = append(topics, listTopicsIn(node)...)
 			}
-			if text, isText := call.Args[0].(*ast.BasicLit); isText {
-				topics = append(topics, strings.Trim(text.Value, `"`))
-			}
-		}
-	})
-	checkTopics(t, topics)
-	checkTopics(t, slices.Collect(maps.Values(commandTopics)))
+		})
+	}
+	isEnglish := func(word string) bool { return slices.Contains([]string{"lists", "on", "puts"}, word) }
+	checkTopics(t, slices.DeleteFunc(topics, isEnglish))
 }
 
-// Released programs print topics, also on a host whose admin has a later settle.
-func TestFormerTopicsLeadToTheirText(t *testing.T) {
-	m := (&app{}).openManual()
-	for former := range m.Moved {
-		if _, err := m.Show(former); err != nil {
-			t.Errorf("settle help %s: %v", former, err)
+var (
+	topicInText = regexp.MustCompile(`settle help ([a-z][a-z0-9#-]*)`)
+	quotedTopic = regexp.MustCompile(`^"([a-z][a-z0-9#-]*)"$`)
+	takesATopic = regexp.MustCompile(`(\.See|Topic)$`)
+)
+
+// listTopicsIn returns the topics that a string mentions. If node is a call of See, or a field, constant or function that
+// supplies a topic, it returns the strings in node that have the form of a topic.
+func listTopicsIn(node ast.Node) []string {
+	var name ast.Expr
+	switch n := node.(type) {
+	case *ast.BasicLit:
+		return matchStrings(n, topicInText)
+	case *ast.CallExpr:
+		if takesATopic.MatchString(types.ExprString(n.Fun)) && len(n.Args) == 1 {
+			return matchStrings(n.Args[0], quotedTopic)
+		}
+	case *ast.KeyValueExpr:
+		name = n.Key
+	case *ast.ValueSpec:
+		name = n.Names[0]
+	case *ast.AssignStmt:
+		name = n.Lhs[len(n.Lhs)-1]
+	case *ast.FuncDecl:
+		if n.Name.Name == "TopicOf" {
+			return matchStrings(n, quotedTopic)
 		}
 	}
-	for former, title := range map[string]string{
-		"deciding#services":         "Services",
-		"properties#package":        "package",
-		"package":                   "package",
-		"flags-for-other-machines":  "Flags for other machines",
-		"helpers":                   "provision",
-		"access-guide":              "Who must get in",
-		"state#where-it-is":         "Where it is",
-		"state#owed-refreshes":      "Owed refreshes",
-		"undo-guide":                "Checks and undo",
-		"checks":                    "Checks",
-		"identity":                  "The name of a manifest",
-		"editions":                  "Editions",
-		"job-log#secrets":           "Masks and tokens",
-		"exec#on-servers":           "What servers add",
-		"backups#restore":           "One file",
-		"backups#a-lost-server":     "A lost server",
-		"Writing-A-Type.md#test-it": "2. Run its cases",
+	if name == nil || !takesATopic.MatchString(types.ExprString(name)) {
+		return nil
+	}
+	return matchStrings(node, quotedTopic)
+}
+
+// matchStrings returns the first group of each match of pattern in the literals below node.
+func matchStrings(node ast.Node, pattern *regexp.Regexp) (found []string) {
+	for inner := range ast.Preorder(node) {
+		if text, isLiteral := inner.(*ast.BasicLit); isLiteral {
+			for _, match := range pattern.FindAllStringSubmatch(text.Value, -1) {
+				found = append(found, match[1])
+			}
+		}
+	}
+	return found
+}
+
+func TestATopicHasSeveralSpellings(t *testing.T) {
+	for topic, title := range map[string]string{
+		"package":                  "package",
+		"flags-for-other-machines": "Flags for other machines",
+		"undo-reference#checks":    "Checks",
+		"Undo-Reference.md#checks": "Checks",
 	} {
-		first, _, _ := strings.Cut(readHelp(t, "help "+former), "\n")
+		first, _, _ := strings.Cut(readHelp(t, "help "+topic), "\n")
 		if !strings.Contains(first, "# "+title) {
-			t.Errorf("settle help %s begins with %q, want %q", former, first, title)
+			t.Errorf("settle help %s begins with %q, want %q", topic, first, title)
 		}
 	}
 }

@@ -40,7 +40,7 @@ func TopicOf(r *model.Report) string {
 	case r.Held != nil || r.Undo != nil:
 		return "undo-reference"
 	case r.CountFailedChecks() > len(r.ListEarlyChecks()):
-		return "checks"
+		return "undo-reference#checks"
 	case slices.ContainsFunc(r.Problems, func(p model.Problem) bool { return strings.HasSuffix(p.File, ".age") }):
 		return "secrets"
 	case len(r.Problems) > 0, r.ExitCode == Denied, r.Summary.Count[model.Failed] > 0 && r.Manifest != "":

@@ -9,7 +9,7 @@ func TestHelpOnATerminal(t *testing.T) {
 		{`PAGER='sed "s/^/paged /;q"' settle help glossary`, "paged # Glossary"},
 		{`PAGER=missing settle help --search TrustedUserCAKeys`, "logins-reference#the-last-admin"},
 		{`echo '- fiel: []' | settle validate -`, "More: settle help troubleshooting#messages"},
-		{`clear; echo '{checks: {a: {command: "false", patience: 0}}, resources: []}' >m.yaml; settle apply m.yaml`, "More: settle help checks"},
+		{`clear; echo '{checks: {a: {command: "false", patience: 0}}, resources: []}' >m.yaml; settle apply m.yaml`, "More: settle help undo-reference#checks"},
 		{`clear; SETTLE_SSH=false settle apply m.yaml --ssh web1`, "More: settle help ssh"},
 	} {
 		x.types(step.typed)

@@ -20,7 +20,6 @@ import (
 type Manual struct {
 	Folders  []fs.FS // the first contains both index pages; other page names must be unique across folders
 	Commands []string
-	Moved    map[string]string // old PAGE or PAGE#SECTION -> current location
 	Columns  int
 	Color    bool
 }
@@ -109,7 +108,7 @@ func (m *Manual) listIndexed(page string) (topics []Topic) {
 // section of the properties. A section of the reference, such as exit-codes, needs no page name either.
 func (m *Manual) Show(topic string) (string, error) {
 	name, section, _ := strings.Cut(strings.ToLower(topic), "#")
-	name, section = m.follow(strings.TrimSuffix(name, ".md"), section)
+	name = strings.TrimSuffix(name, ".md")
 	blocks := parse(m.read(name))
 	switch {
 	case len(blocks) == 0:
@@ -132,18 +131,6 @@ func (m *Manual) parsePages(topics []string) (blocks []block) {
 		blocks = append(blocks, parse(m.read(topic))...)
 	}
 	return blocks
-}
-
-// follow returns the current location of a page or section. A section that is not in m.Moved is assumed to have moved with
-// its page.
-func (m *Manual) follow(name, section string) (newName, newSection string) {
-	page := strings.TrimSuffix(name, guideSuffix)
-	if place := m.Moved[page+"#"+section]; place != "" {
-		newName, newSection, _ = strings.Cut(place, "#")
-		return newName, newSection
-	}
-	newName, newSection, _ = strings.Cut(m.Moved[page], "#")
-	return cmp.Or(newName, name), cmp.Or(section, newSection)
 }
 
 func (m *Manual) refuse(topic string) error {
