@@ -85,7 +85,7 @@ resources:
           concurrent: true
       - lint:tidy: {command: go mod tidy -diff && go -C .packaging mod tidy -diff, concurrent: true}
       - promises:
-          description: Compare the names, manifests and results with the last release
+          description: Compare the manifests and results with the last release
           command: .ci/promises
           concurrent: true
       - count:

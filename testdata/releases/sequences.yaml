@@ -1,6 +1,6 @@
 # Manifests that .ci/promises applies through a change, with the last release and with this tree.
-# Each sequence runs once in each edition of the release. A step without a manifest keeps the
-# former one. The keys are those of sequence and step in cmd/settle/contract/release_test.go.
+# A step without a manifest keeps the previous manifest.
+# The keys are those of sequence and step in cmd/settle/contract/release_test.go.
 
 - name: removal
   setup: echo 'port = 1' >foreign.conf

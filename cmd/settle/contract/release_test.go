@@ -185,6 +185,10 @@ func compareSequence(t *testing.T, s sequence) (steps []difference) {
 	return steps
 }
 
+// presentRules selects this tree's rules in 0.11, whose default rules are older. Both programs get the same manifest, because
+// a saved plan contains its digest.
+const presentRules = "edition: 3\nhold: release\n"
+
 // observer collects the outcomes of one program.
 type observer struct {
 	*place
@@ -196,7 +200,7 @@ type observer struct {
 func (o *observer) takeStep(number int, s step) outcome {
 	o.number, o.outcome = number, outcome{}
 	o.script(s.Before)
-	o.write("settle.yaml", s.Manifest)
+	o.write("settle.yaml", presentRules+s.Manifest)
 	program := o.Command
 	if s.Release == "step" {
 		program = *release

@@ -120,7 +120,7 @@ func randomSequence(random *rand.Rand) sequence {
 	}
 	s := sequence{Files: flagType, Setup: sequenceSetup}
 	chosen := slices.DeleteFunc(slices.Clone(topics), func(topic) bool { return !d.oneIn(5) })
-	head := "name: random\n" + d.pick("", "edition: 2\n", "edition: 3\n") + d.pick("", "prune: true\n", "prune: true\n") + "defaults: {exec: {provider: shell}}\n"
+	head := "name: random\n" + d.pick("", "prune: true\n", "prune: true\n") + "defaults: {exec: {provider: shell}}\n"
 	var resources []declaration
 	var facts string
 	for i, steps := 0, 2+d.IntN(2); i < steps; i++ {

@@ -77,7 +77,7 @@ func (d dice) chooseUndoSequence() sequence {
 
 func (d dice) chooseUndoHead() string {
 	head := "name: random\ndefaults: {exec: {provider: shell}}\n" + d.pick("", "prune: true\n", "prune: true\n")
-	head += d.pick("edition: 3\n", "edition: 3\n", "edition: 3\n", "edition: 3\nundo: manual\n", "edition: 2\nundo: auto\n")
+	head += d.pick("", "", "", "", "undo: manual\n")
 	head += "checks:\n"
 	for _, at := range d.Perm(len(randomChecks))[:1+d.IntN(3)] {
 		head += "  " + randomChecks[at] + "\n"

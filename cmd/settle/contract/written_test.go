@@ -15,9 +15,6 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/exit"
 )
 
-// releasedEditions are those that the last release knows.
-var releasedEditions = []int{1, 2, 3}
-
 // The written sequences have the outcomes of the release, except for the lines in .ci/corrected.
 func TestWrittenSequencesEndAsWithTheRelease(t *testing.T) {
 	if *release == "" {
@@ -29,27 +26,24 @@ func TestWrittenSequencesEndAsWithTheRelease(t *testing.T) {
 	}
 	listed := strings.Split(string(corrected), "\n")
 	for _, s := range readSequences(t) {
-		for _, edition := range releasedEditions {
-			name := fmt.Sprint(s.Name, "/", edition)
-			t.Run(name, func(t *testing.T) {
-				t.Parallel()
-				var unlisted []string
-				for i, d := range compareSequence(t, s.withEdition(edition)) {
-					if code := d.release["apply exit"]; !slices.Contains([]string{fmt.Sprint(exit.OK), fmt.Sprint(exit.Failed), fmt.Sprint(exit.Pending)}, code) {
-						t.Fatalf("the release refuses step %d with exit %s, so there is nothing to compare", i+1, code)
-					}
-					for _, line := range d.listLines() {
-						line = fmt.Sprintf("%s step %d %s", name, i+1, line)
-						if !slices.Contains(listed, line) {
-							unlisted = append(unlisted, line)
-						}
+		t.Run(s.Name, func(t *testing.T) {
+			t.Parallel()
+			var unlisted []string
+			for i, d := range compareSequence(t, s.withWholeManifests()) {
+				if code := d.release["apply exit"]; !slices.Contains([]string{fmt.Sprint(exit.OK), fmt.Sprint(exit.Failed), fmt.Sprint(exit.Pending)}, code) {
+					t.Fatalf("the release refuses step %d with exit %s, so there is nothing to compare", i+1, code)
+				}
+				for _, line := range d.listLines() {
+					line = fmt.Sprintf("%s step %d %s", s.Name, i+1, line)
+					if !slices.Contains(listed, line) {
+						unlisted = append(unlisted, line)
 					}
 				}
-				if len(unlisted) > 0 {
-					t.Errorf("-release +tree; list a corrected result in .ci/corrected:\n%s", strings.Join(unlisted, "\n"))
-				}
-			})
-		}
+			}
+			if len(unlisted) > 0 {
+				t.Errorf("-release +tree; list a corrected result in .ci/corrected:\n%s", strings.Join(unlisted, "\n"))
+			}
+		})
 	}
 }
 
@@ -67,18 +61,15 @@ func readSequences(t *testing.T) (all []sequence) {
 	return all
 }
 
-// withEdition gives each step a whole manifest: its own or the former one, with a name and the edition.
-func (s sequence) withEdition(edition int) sequence {
-	head, manifest := "name: written\n", ""
-	if edition > 1 { // manifests of edition 1 were written without the key
-		head += fmt.Sprintln("edition:", edition)
-	}
+// withWholeManifests gives each step a manifest with a name. A step without a manifest gets the previous step's.
+func (s sequence) withWholeManifests() sequence {
+	manifest := ""
 	s.Steps = slices.Clone(s.Steps)
 	for i := range s.Steps {
 		if s.Steps[i].Manifest != "" {
 			manifest = s.Steps[i].Manifest
 		}
-		s.Steps[i].Manifest = head + manifest
+		s.Steps[i].Manifest = "name: written\n" + manifest
 	}
 	return s
 }

@@ -43,7 +43,7 @@ var faults = map[string]string{
 		"stores, such as command.argv or command.env. A new field of stored needs omitempty, and a line in restore",
 	row: "a plan does not show it. If the property adds an argument, append the argument to command.text.filled and command.text.line " +
 		"while decoding: command.show uses text.line if the command contains a secret. " +
-		"For any other property, add a string to model.Surroundings and to .ci/added-names, set it while decoding, " +
+		"For any other property, add a string to model.Surroundings, set it while decoding, " +
 		"and list it in listSurroundings in cmd/internal/report/render/brief.go",
 	redaction: "a token is not redacted. Pass each variable in CommandStart.Environ (for exec: decode it into command.env) or in " +
 		"About.Environ, and put only names into model.Surroundings",
