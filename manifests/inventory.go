@@ -29,14 +29,8 @@ func SingleInventory(name string, groups []string) *Inventory {
 // InventoryUndefined is the error that RenderInventoryValue returns for an undefined variable.
 type InventoryUndefined = inventory.Undefined
 
-// RenderInventoryValue returns a variable of an Ansible inventory as YAML, with its {{ … }} rendered.
-func RenderInventoryValue(n *yaml.Node, inv *Inventory) (string, error) {
-	v, err := inventory.Render(n, inv, outside.Ansible214)
-	return v.YAML, err
-}
-
-// RenderInventoryValueAs is like RenderInventoryValue, but follows the given Ansible version, from the manifest's `ansible`
-// key.
-func RenderInventoryValueAs(version outside.Ansible, n *yaml.Node, inv *Inventory) (InventoryValue, error) {
+// RenderInventoryValue returns a variable of an Ansible inventory with its {{ … }} rendered. version comes from the
+// manifest's `ansible` key.
+func RenderInventoryValue(version outside.Ansible, n *yaml.Node, inv *Inventory) (InventoryValue, error) {
 	return inventory.Render(n, inv, version)
 }

@@ -32,7 +32,7 @@ var probeType = model.Type{
 		{Name: "int", Kind: model.Int}, {Name: "duration", Kind: model.Duration},
 		{Name: "choice", Kind: model.Choice, Choices: []string{"true", "some", "false"}},
 		{Name: "lines", Kind: model.Lines}, {Name: "dirs", Kind: model.PathList},
-		{Name: "command", Kind: model.CommandLine}, {Name: "guards", Kind: model.CommandLines},
+		{Name: "command", Kind: model.CommandLine, Purpose: model.ForCommand}, {Name: "guards", Kind: model.CommandLines},
 		{Name: "codes", Kind: model.Codes}, {Name: "unchanged", Kind: model.CodesOrTrue},
 		{Name: "env", Kind: model.Environment}, {Name: "map", Kind: model.TextMap}, {Name: "any", Kind: model.AnyValue},
 	},

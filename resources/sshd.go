@@ -1,11 +1,9 @@
 package resources
 
 import (
-	"bytes"
 	"context"
 	"fmt"
 	"net/netip"
-	"os"
 	"path/filepath"
 	"slices"
 	"sync"
@@ -31,14 +29,7 @@ func sshServer(run string, env *kit.Env) service.SSHD {
 	}
 	test := func(ctx context.Context) error { return sshd.Check(ctx, env) }
 	findLost := func() error { return findLostPort(listNewPorts(former(), present())) }
-	return service.SSHD{Former: former, Present: present, Test: test, Listeners: system.ListListeners, FindLost: findLost, KeepsSocket: isSSHDOfUbuntu}
-}
-
-// isSSHDOfUbuntu reports whether sshd is Ubuntu's build. It inspects the binary, because derived distributions also have
-// Ubuntu's socket activation patch.
-func isSSHDOfUbuntu() bool {
-	program, _ := os.ReadFile("/usr/sbin/sshd") // on error, sshd gets a restart, which is safe
-	return bytes.Contains(program, []byte(" Ubuntu-"))
+	return service.SSHD{Former: former, Present: present, Test: test, Listeners: system.ListListeners, FindLost: findLost}
 }
 
 // findLostPort returns an error if sshd is socket-activated and nothing listens on one of the ports.

@@ -42,17 +42,6 @@ func (v *variable) findOwnSource() string {
 	return ""
 }
 
-// GivenNames returns the variables that are set by a source other than a default or the inventory. If a `vars_from` file
-// could not be decrypted, it returns all variables.
-func (e *Env) GivenNames() (names []string) {
-	for _, v := range e.vars.list {
-		if e.displaced.isVarsFromLocked || v.findOwnSource() != "" {
-			names = append(names, v.name)
-		}
-	}
-	return names
-}
-
 // skipsSops reports whether to ignore an inventory value because it is encrypted with sops and another source sets the
 // variable too.
 func (e *Env) skipsSops(v *variable, f *parse.File, key, n *yaml.Node) bool {

@@ -54,18 +54,12 @@ func (f *Facts) Gather() error {
 	return nil
 }
 
-// ReadFacts returns the facts that are given from outside. A CCM manifest may be given
-// facts of any name.
-func ReadFacts(in Inputs, ccm bool, sink *entry.Sink) value.Map {
-	given, _ := ReadAllFacts(in, ccm, nil, sink)
-	return given
-}
-
 // GivenText is the text of --fact for a fact that the manifest declares. It replaces the output or the file.
 type GivenText string
 
-// ReadAllFacts is ReadFacts for a manifest that declares facts of these names. It returns their values apart.
-func ReadAllFacts(in Inputs, ccm bool, declared []string, sink *entry.Sink) (given, own value.Map) {
+// ReadFacts returns the facts that are given from outside. own has the values of the facts that the manifest declares. A
+// CCM manifest may be given facts of any name.
+func ReadFacts(in Inputs, ccm bool, declared []string, sink *entry.Sink) (given, own value.Map) {
 	given = value.Map{}
 	isKnown := func(name string, pos model.Pos) bool {
 		isOfAnother := !slices.Contains(FactNames, name) && in.Elsewhere != nil && in.Elsewhere("host."+name)

@@ -75,11 +75,6 @@ var (
 	PropertiesOfCommandChecks = []string{"returns", "user", "provider", "shell", "cwd", "environment"}
 )
 
-// NewCheckVocabulary returns the allowed properties of an entry under `checks`.
-func NewCheckVocabulary(decode func(*model.Body) model.Spec) *Vocabulary {
-	return QuestionKeys[0].NewVocabulary(decode)
-}
-
 // describeChecks returns the JSON Schema for `checks` or `alerts`.
 func describeChecks(table []model.Property) object {
 	without := func(other string, its []string) object {

@@ -79,26 +79,3 @@ func (v *Vocabulary) IsCommand() bool { return v.For(model.ForCommand) != nil }
 // Enforced returns the properties that are required, preset or secret. Types defined by a folder enforce their `vars`
 // themselves.
 func (v *Vocabulary) Enforced() []*model.Property { return v.enforced }
-
-// formerPurposes maps property names to the Purpose that they implied in release 0.2, before a type could set one.
-var formerPurposes = map[string]model.Purpose{
-	"command": model.ForCommand, "content": model.ForContent, "template": model.ForContent, "source": model.ForContent,
-	"jinja": model.ForJinja, "with": model.ForValues,
-}
-
-// withPurposes returns t with formerPurposes applied if none of its properties sets a Purpose. This keeps Go programs that
-// define their own types working.
-func withPurposes(t *model.Type) *model.Type {
-	if slices.ContainsFunc(t.Properties, func(p model.Property) bool { return p.Purpose != model.ForType }) {
-		return t
-	}
-	own := *t
-	own.Properties = slices.Clone(t.Properties)
-	for i, p := range own.Properties {
-		hasJinja := Find(t.Properties, "jinja") != nil
-		if (p.Name != "command" || p.Kind == model.CommandLine) && (p.Name != "with" || hasJinja) {
-			own.Properties[i].Purpose = formerPurposes[p.Name]
-		}
-	}
-	return &own
-}

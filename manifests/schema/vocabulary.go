@@ -37,7 +37,6 @@ type Vocabulary struct {
 
 // NewVocabulary returns the vocabulary of a type.
 func NewVocabulary(t *model.Type) *Vocabulary {
-	t = withPurposes(t)
 	v := &Vocabulary{Type: t, ByName: map[string]*model.Property{}}
 	for _, list := range [][]model.Property{t.Properties, model.Common} {
 		for i, p := range list {

@@ -37,7 +37,7 @@ type checker struct {
 	versions  bool // it calls version
 	joins     bool // it calls join
 	sorts     bool // it calls sort or uniq
-	later     bool // it calls one of value.LaterFunctions
+	extra     bool // it calls one of value.ExtraFunctions
 	forValue  bool // it is the code of an expression
 	compared  int  // how many comparisons surround the node
 	deferred  deferred
@@ -374,8 +374,8 @@ func (c *checker) refuseCall(n *ast.CallNode) {
 		c.visitAll(n.Arguments...)
 		return
 	}
-	if ok && slices.Contains(value.LaterFunctions, callee.Value) {
-		c.later = true
+	if ok && slices.Contains(value.ExtraFunctions, callee.Value) {
+		c.extra = true
 		c.visitAll(n.Arguments...)
 		return
 	}
@@ -384,7 +384,7 @@ func (c *checker) refuseCall(n *ast.CallNode) {
 		return
 	}
 	suggestion := ""
-	switch meant := spelling.Suggest(callee.Value, slices.Concat(value.Functions, value.LaterFunctions)); {
+	switch meant := spelling.Suggest(callee.Value, slices.Concat(value.Functions, value.ExtraFunctions)); {
 	case slices.Contains([]string{"now", "date", "duration", "timezone"}, callee.Value):
 		suggestion = "a condition has no clock, because the time of the plan is not that of the apply"
 	case jinjaFilters[callee.Value] != "":

@@ -147,7 +147,7 @@ func compileChecked(checker *checker, options []expr.Option) (*program, error) {
 	if checker.versions {
 		options = append(options, versionOptions()...)
 	}
-	if checker.later {
+	if checker.extra {
 		options = append(options, functionOptions()...)
 	}
 	if checker.names.Files != nil {

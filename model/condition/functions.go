@@ -17,7 +17,7 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// functionOptions defines the functions listed in value.LaterFunctions.
+// functionOptions defines the functions listed in value.ExtraFunctions.
 func functionOptions() []expr.Option {
 	unary := new(func(string) string)
 	return []expr.Option{

@@ -109,7 +109,7 @@ func describeFully(c *checker) string {
 	for _, root := range []map[string]any{c.vars, c.hosts, c.names.Each, c.names.Self} {
 		b.WriteString(Shape(root))
 	}
-	fmt.Fprint(&b, hasWord(c.listValues()), c.versions, c.later, c.joins, c.jinja.isUsed, c.deferred.orders)
+	fmt.Fprint(&b, hasWord(c.listValues()), c.versions, c.extra, c.joins, c.jinja.isUsed, c.deferred.orders)
 	if c.unset != nil || c.facts != nil {
 		fmt.Fprintf(&b, " %v %#v", c.unset, c.facts)
 	}

@@ -78,7 +78,7 @@ func TestFaults(t *testing.T) {
 	t.Parallel()
 	for _, tt := range []struct{ text, message, suggestion string }{
 		{"${vra.x}", `unknown value "${vra.…}"`, `did you mean "${var.…}"? Write $${vra. for the text itself`},
-		{"${something.x}", `unknown value "${something.…}"`, "values begin with var, env, host, self, each; write $${something. for the text itself"},
+		{"${something.x}", `unknown value "${something.…}"`, "values begin with var, env, host, self, each, inventory; write $${something. for the text itself"},
 		{"${VAR.x}", `unknown value "${VAR.…}"`, `did you mean "${var.…}"? Write $${VAR. for the text itself`},
 		{"${var.x", `"${var.x" has no end`, `end it with "}"`},
 		{"${var.}", `"${var.}" lacks a name`, "write a name after each dot"},
@@ -131,7 +131,7 @@ func FuzzParse(f *testing.F) {
 				t.Errorf("%q made again is %q: %s %v", text, again.String(), diff, faults)
 			}
 		}
-		if parts, _ := value.ParseContent(value.EscapeContent(text)); outline(parts) != text {
+		if parts, _ := (value.Syntax{Content: true}).Parse(value.EscapeContent(text)); outline(parts) != text {
 			t.Fatalf("escaped content %q is read as %q", text, outline(parts))
 		}
 		escaped := value.Escape(text)

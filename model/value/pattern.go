@@ -5,7 +5,7 @@ import "strings"
 // AsPattern returns text with each expression replaced by *.
 func AsPattern(text string) string {
 	var pattern strings.Builder
-	parts, _ := Widest().Parse(text)
+	parts, _ := Parse(text)
 	for _, p := range parts {
 		if p.Expr != nil {
 			p.Text = "*"

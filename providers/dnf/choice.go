@@ -69,14 +69,8 @@ func parseOffered(output string) []offered {
 	return rows
 }
 
-// ParseOffers parses dnf repoquery output in offerFormat. dnf also lists packages that merely provide a name, so only the
-// requested names are kept.
-func ParseOffers(output string, names []string) map[string]packages.Offer {
-	return makeOffers(parseOffered(output), names, "")
-}
-
 // makeOffers returns the offers for names. A name without an architecture matches native or noarch, or any architecture if
-// native is "".
+// native is "". dnf also lists packages that merely provide a name, so only the requested names are kept.
 func makeOffers(rows []offered, names []string, native string) map[string]packages.Offer {
 	byName := map[string][]offered{}
 	for _, row := range rows {

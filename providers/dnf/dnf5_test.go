@@ -38,7 +38,7 @@ func equal[T any](t *testing.T, what string, want, got T) {
 }
 
 func TestTheAnswersOfDnf5AreRead(t *testing.T) {
-	equal(t, "versions", []string{"2.0-1", "1.1-1", "1.0-1"}, ParseOffers(dnf5(t, "repoquery"), []string{"tool"})["tool"].Versions)
+	equal(t, "versions", []string{"2.0-1", "1.1-1", "1.0-1"}, makeOffers(parseOffered(dnf5(t, "repoquery")), []string{"tool"}, "")["tool"].Versions)
 	equal(t, "list", []offered{{"app", "1-1", "noarch", ""}, {"tool", "1.1-1", "noarch", ""}}, parseList(dnf5(t, "list")))
 	installed := packages.Table{"tool": {{Name: "tool", Arch: "noarch", Version: "1.0-1"}}}
 	equal(t, "upgrade", []packages.Change{{Name: "tool", Old: "1.0-1", New: "1.1-1"}}, ParseTransaction(dnf5(t, "upgrade"), installed))

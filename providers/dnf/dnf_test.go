@@ -135,8 +135,8 @@ func TestParseHistoryNamesOnlyWhatWasInterrupted(t *testing.T) {
 	}
 }
 
-func TestParseOffersSortsVersions(t *testing.T) {
-	got := ParseOffers("tool\t0:1.0-1\n\ntool\t0:1.10-1\ntool\t0:1.9-1\ntool\t0:1.9-1\nprovides-app\t0:1-1\n", []string{"tool", "tool.i686", "app"})
+func TestOffersAreSortedByVersion(t *testing.T) {
+	got := makeOffers(parseOffered("tool\t0:1.0-1\n\ntool\t0:1.10-1\ntool\t0:1.9-1\ntool\t0:1.9-1\nprovides-app\t0:1-1\n"), []string{"tool", "tool.i686", "app"}, "")
 	offer := packages.Offer{Candidate: "1.10-1", Versions: []string{"1.10-1", "1.9-1", "1.0-1"}}
 	if diff := cmp.Diff(map[string]packages.Offer{"tool": offer, "tool.i686": offer}, got); diff != "" {
 		t.Errorf("-want +got\n%s", diff)

@@ -30,7 +30,7 @@ A version is the whole version as the package manager writes it (1.22.1-9), or a
 		Example: "1.22.1-9",
 	},
 	{
-		Name: "source", Kind: model.Line, Meaning: "a .deb or .rpm file to install: a path, or a URL with checksum",
+		Name: "source", Kind: model.Line, Purpose: model.ForContent, Meaning: "a .deb or .rpm file to install: a path, or a URL with checksum",
 		More: `The file decides the name and the version; package, if it is set, must be that name. Dependencies come from the repositories. With downgrade: false, a newer version that is installed stays.
 
 A plan downloads nothing. settle remembers which package a URL held, so it downloads again only to install it.`,

@@ -12,7 +12,6 @@ import (
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
 	"github.com/settle-cm/settle/model/secret"
-	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
 // change is a target whose file differs.
@@ -147,7 +146,7 @@ func (s *server) write(c *change) (done bool, lost []string, err error) {
 		return err == nil, nil, err
 	}
 	return s.w.Disk.Put(c.path, disk.NewFile{
-		Kind: disk.Regular, Mode: &c.mode, UID: c.uid, GID: c.gid, Labelling: kit.ChooseLabelling(s.base),
+		Kind: disk.Regular, Mode: &c.mode, UID: c.uid, GID: c.gid, Labelling: disk.Labelling{ByPolicy: true},
 		Content: func(w io.Writer) error { _, err := io.WriteString(w, c.text); return err },
 	})
 }
@@ -169,7 +168,7 @@ func (s *server) makeMissing(c *change) (done bool, lost []string, err error) {
 	if done, lost, err = s.makeMissing(above); err != nil {
 		return done, lost, err
 	}
-	made, _, err := s.w.Disk.Put(c.path, disk.NewFile{Kind: disk.Directory, Mode: &c.mode, UID: c.uid, GID: c.gid, Labelling: kit.ChooseLabelling(s.base)})
+	made, _, err := s.w.Disk.Put(c.path, disk.NewFile{Kind: disk.Directory, Mode: &c.mode, UID: c.uid, GID: c.gid, Labelling: disk.Labelling{ByPolicy: true}})
 	if err != nil {
 		if info, statErr := os.Stat(c.path); statErr == nil && info.IsDir() { // another run was faster
 			err = nil

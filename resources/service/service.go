@@ -198,7 +198,7 @@ func (s *service) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 		}
 	}
 	if !decision.Act || ask.Preview { // else Run tells what is left
-		s.tellOfSockets(m, u, &decision.Notes, &decision.Warnings)
+		decision.Warnings = append(decision.Warnings, s.listSocketWarnings(m, u)...)
 	}
 	if !decision.Act {
 		decision.Notes = append(decision.Notes, s.noteFailedParts(ctx, m, u)...)
@@ -265,7 +265,7 @@ func (s *service) Run(ctx context.Context, stage model.Stage) (model.Effect, err
 		failure = cmp.Or(r.verify(after), r.verifyParts(ctx, verb, s.formerParts, after))
 	}
 	s.blamePart(failure)
-	s.tellOfSockets(m, after, &effect.Notes, &effect.Warnings)
+	effect.Warnings = append(effect.Warnings, s.listSocketWarnings(m, after)...)
 	if failure != nil {
 		return r.explainFailure(ctx, effect, after, verb, failure)
 	}

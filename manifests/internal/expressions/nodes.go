@@ -17,7 +17,7 @@ import (
 // AreIn reports whether a node or one of its children may contain an expression.
 func AreIn(n *yaml.Node) bool {
 	n = parse.Target(n)
-	return n.Kind == yaml.ScalarNode && value.MayHaveExpression(n.Value) || slices.ContainsFunc(n.Content, AreIn)
+	return n.Kind == yaml.ScalarNode && value.HasExpression(n.Value) || slices.ContainsFunc(n.Content, AreIn)
 }
 
 // Paths yields every path, such as var.a.b, in the expressions of n and its children, including paths in brackets and in
@@ -28,8 +28,8 @@ func Paths(n *yaml.Node) iter.Seq[*value.Expr] {
 
 func yieldPaths(n *yaml.Node, yield func(*value.Expr) bool) bool {
 	n = parse.Target(n)
-	if n.Kind == yaml.ScalarNode && value.MayHaveExpression(n.Value) {
-		parts, _ := value.Widest().Parse(n.Value)
+	if n.Kind == yaml.ScalarNode && value.HasExpression(n.Value) {
+		parts, _ := value.Parse(n.Value)
 		for _, p := range parts {
 			if p.Expr == nil {
 				continue
@@ -55,7 +55,7 @@ func IsSingle(n *yaml.Node) bool {
 	if !strings.HasPrefix(text, "${") {
 		return false
 	}
-	parts, _ := value.Widest().Parse(text)
+	parts, _ := value.Parse(text)
 	return len(parts) == 1 && parts[0].Expr != nil
 }
 

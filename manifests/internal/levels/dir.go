@@ -36,7 +36,7 @@ type Dir struct {
 // Open reads the directory's path from n, and resolves it against base. It returns false after reporting an error.
 func (d *Dir) Open(n *yaml.Node, base string) bool {
 	v, ok := d.ReadLine(n)
-	if d.at = d.File.Pos(n); ok && value.MayHaveExpression(v.Text) {
+	if d.at = d.File.Pos(n); ok && value.HasExpression(v.Text) {
 		d.Refuse(d.at, parse.Quote(v.Text)+" cannot stand in overrides_from", "put the expression into the hierarchy: its levels are the names of the files")
 		return false
 	}

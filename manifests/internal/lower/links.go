@@ -36,11 +36,10 @@ type linker struct {
 	loose   map[*instance][]*instance // for each instance, the instances it waits for and shares a resource with
 	awaited map[*instance]bool        // the instances that appear in the lists of loose
 
-	follows    map[*instance][]side // the direct dependencies of each instance
-	waits      map[wait][]*resource
-	unsure     []connection            // dependencies on instances whose resources may not propagate a failure
-	requires   map[string][]string     // see model.Sharing.Requires
-	requiredAt map[*instance]model.Pos // position of each instance's first reference in requires
+	follows  map[*instance][]side // the direct dependencies of each instance
+	waits    map[wait][]*resource
+	unsure   []connection        // dependencies on instances whose resources may not propagate a failure
+	requires map[string][]string // see model.Sharing.Requires
 }
 
 // link rewrites references to instances and merged declarations, and adds the dependencies that instances declare.

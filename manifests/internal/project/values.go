@@ -30,7 +30,7 @@ func (p *Files) ReadValues(by *parse.File, dir string, path model.Value) (file o
 	}
 	var message, suggestion string
 	switch {
-	case value.MayHaveExpression(path.Text):
+	case value.HasExpression(path.Text):
 		message, suggestion = parse.Quote(path.Text)+" cannot stand in vars_from", SuggestHierarchy
 	case p.Read == nil:
 		message = "vars_from is not possible here"

@@ -23,11 +23,11 @@ func Hide(v any, add func(string)) {
 func HideDefault(v any, add func(string)) {
 	value.EachScalar(v, func(scalar any) {
 		text, isText := scalar.(string)
-		if !isText || !value.MayHaveExpression(text) {
+		if !isText || !value.HasExpression(text) {
 			Hide(scalar, add)
 			return
 		}
-		parts, problems := value.Widest().Parse(text)
+		parts, problems := value.Parse(text)
 		if len(problems) > 0 && !strings.HasPrefix(text, "${") { // probably a password that contains "${"
 			Hide(text[problems[0].At:], add)
 		}

@@ -45,7 +45,7 @@ func (f *Finder[S]) AddNodes(names []string, s S, nodes []*yaml.Node) []string {
 			continue
 		}
 		n = parse.Target(n)
-		if value.MayHaveExpression(n.Value) {
+		if value.HasExpression(n.Value) {
 			names = f.AddText(names, s, n.Value)
 		}
 		names = f.AddNodes(names, s, n.Content)

@@ -12,7 +12,7 @@ import (
 
 var blockProperties = []model.Property{
 	pathProperty,
-	{Name: "content", Kind: model.Text, Meaning: "the lines between the markers; they get the line endings of the file", Example: `"10.0.0.5 db\n10.0.0.6 cache\n"`},
+	{Name: "content", Kind: model.Text, Purpose: model.ForContent, Meaning: "the lines between the markers; they get the line endings of the file", Example: `"10.0.0.5 db\n10.0.0.6 cache\n"`},
 	{
 		Name: "ensure", Kind: model.Choice, Choices: []string{"present", "absent"}, Default: "present", Example: "absent",
 		Meaning: "absent removes the block with its markers",

@@ -332,7 +332,7 @@ func (r *repository) writeSource(ctx context.Context, s state, effect *model.Eff
 }
 
 func (r *repository) put(ctx context.Context, f managed, effect *model.Effect) error {
-	w := kit.Writer{Env: r.Env, Mode: &f.mode, Labelling: r.labelling}
+	w := kit.Writer{Env: r.Env, Mode: &f.mode}
 	switch {
 	case !f.isDue():
 		return nil
@@ -347,7 +347,7 @@ func (r *repository) put(ctx context.Context, f managed, effect *model.Effect) e
 		return err
 	}
 	if dir, err := r.Disk.Look(path.Dir(f.Path)); err == nil && dir.Kind == disk.Missing {
-		if _, _, err := r.Disk.Put(path.Dir(f.Path), disk.NewFile{Kind: disk.Directory, Mode: new(uint32(0o755)), Parents: true, Labelling: r.labelling}); err != nil {
+		if _, _, err := r.Disk.Put(path.Dir(f.Path), disk.NewFile{Kind: disk.Directory, Mode: new(uint32(0o755)), Parents: true, Labelling: disk.Labelling{ByPolicy: true}}); err != nil {
 			return err
 		}
 	}

@@ -14,7 +14,6 @@ import (
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/download"
 	"github.com/settle-cm/settle/model/packages"
-	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
 var (
@@ -35,7 +34,7 @@ func (m *machine) decode(b *model.Body) model.Spec {
 	}
 	r := &repository{
 		machine: m, provider: b.Text("provider"), absent: b.Text("ensure") == "absent",
-		sensitive: b.Bool("sensitive"), timeout: b.Duration("timeout"), labelling: kit.ChooseLabelling(b.Base),
+		sensitive: b.Bool("sensitive"), timeout: b.Duration("timeout"),
 		entry: entry{
 			id: cmp.Or(b.Text("repository"), b.Name), url: b.Text("url"), priority: decodePriority(b), options: decodeOptions(b),
 			suites: decodeWords(b, "suites"), components: decodeWords(b, "components"), architectures: decodeWords(b, "architectures"),

@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/model"
-	"github.com/settle-cm/settle/model/disk"
 	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
@@ -55,7 +54,6 @@ type repository struct {
 	backsUp   bool // back up files before removing them
 	key       *key // if nil, the system's trusted keys apply
 	timeout   time.Duration
-	labelling disk.Labelling
 }
 
 // About returns the properties that are known without reading the host.

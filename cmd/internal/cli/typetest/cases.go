@@ -27,10 +27,9 @@ import (
 // Case is one test case: a manifest and the expected behaviour. Its scripts run with `sh -e` in the manifest's directory,
 // and @DIR@ expands to that directory.
 type Case struct {
-	Name    string
-	At      model.Pos
-	Edition int    // manifest edition; 0 omits the key
-	As      string // the host in hosts.yaml to run as, or ""
+	Name string
+	At   model.Pos
+	As   string // the host in hosts.yaml to run as, or ""
 
 	Machine  bool   // changes more than its directory, so needs a disposable machine
 	Offline  bool   // needs a disposable machine with its own network
@@ -123,8 +122,9 @@ func ReadCases(path string, data []byte) ([]Case, model.Problems) {
 
 func (r reader) readCase(n *yaml.Node, earlier []Case) Case {
 	c, before := Case{At: r.File.Pos(n)}, r.Sink.Count()
+	edition := 3 // the only valid value, as in a manifest
 	r.readKeys(n, map[string]any{
-		"name": &c.Name, "edition": &c.Edition, "as": &c.As, "machine": &c.Machine, "offline": &c.Offline, "packages": &c.Packages, "program": &c.Program,
+		"name": &c.Name, "edition": &edition, "as": &c.As, "machine": &c.Machine, "offline": &c.Offline, "packages": &c.Packages, "program": &c.Program,
 		"shares": &c.Shares, "files": &c.Files, "setup": &c.Setup, "resources": &c.Resources, "conflict": &c.Conflict, "by_hand": &c.ByHand,
 		"may_run": &c.MayRun, "shows": &c.Shows, "secret": &c.Secret, "rights": &c.Rights, "edit": &c.Edit, "verify": &c.Verify,
 		"drift": &c.Drift, "then": &c.Then, "pruned": &c.Pruned, "kept": &c.Kept, "waives": &c.Waives, "undone": &c.Undone,
@@ -132,6 +132,8 @@ func (r reader) readCase(n *yaml.Node, earlier []Case) Case {
 	switch {
 	case r.Sink.Count() > before: // do not also report a misspelled key as missing
 		return c
+	case edition != 3:
+		r.Refuse(r.File.Pos(parse.Lookup(n, "edition")), "every case runs with the rules of edition 3", "remove the key edition; see settle help upgrading")
 	case c.Name == "":
 		r.Refuse(c.At, "the case has no name", "add name")
 	case slices.ContainsFunc(earlier, func(e Case) bool { return e.Name == c.Name }):

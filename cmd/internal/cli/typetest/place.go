@@ -104,9 +104,6 @@ func (p *Place) formatManifest(resources Resources, rest string) string {
 
 func (p *Place) formatHead() string {
 	head := "name: contract\n"
-	if p.Edition != 0 {
-		head += fmt.Sprintln("edition:", p.Edition)
-	}
 	if p.As != "" {
 		head += "hosts: hosts.yaml\n"
 	}

@@ -50,7 +50,6 @@ func TestWhichFaultsFailASkippedCase(t *testing.T) {
 			if err := os.WriteFile(filepath.Join(types, "role", "type.yaml"), []byte(row.role), 0o600); err != nil {
 				t.Fatal(err)
 			}
-			row.c.Edition = 3
 			if row.c.Resources.Text == "" {
 				row.c.Resources.Text = instance
 			}

@@ -8,9 +8,6 @@ import (
 
 // Equal reports whether a == b.
 func Equal(a, b Value) bool {
-	if b == Bool(false) && testsOff(a) {
-		return true
-	}
 	a, b = Numeric(Unmark(Defined(a))), Numeric(Unmark(Defined(b)))
 	switch x := a.(type) {
 	case Int, Float:

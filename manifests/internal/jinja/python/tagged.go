@@ -3,8 +3,7 @@ package python
 // Tagged is a string with a Tag. Operations that ignore the tag treat it as a Str, and return untagged results.
 type Tagged struct {
 	Str
-	Tag    Tag
-	OnTest func() // for the tag Off: called when the string is tested for truth
+	Tag Tag
 }
 
 // Tag marks a string for special treatment.
@@ -14,7 +13,6 @@ type Tag uint8
 const (
 	Kept Tag = iota // output of a filter such as to_json; never parsed back into a list or map
 	Date            // a date or a time as Python prints it; YAML writes it without quotes
-	Off             // a word such as "no" or "off" that counts as false
 )
 
 // Untag converts a Tagged to a Str, and returns other values unchanged.
@@ -29,13 +27,4 @@ func Untag(v Value) Value {
 func HasTag(v Value, tag Tag) bool {
 	t, ok := v.(*Tagged)
 	return ok && t.Tag == tag
-}
-
-// testsOff reports whether v is tagged Off and, if so, calls its OnTest.
-func testsOff(v Value) bool {
-	if !HasTag(v, Off) {
-		return false
-	}
-	v.(*Tagged).OnTest()
-	return true
 }

@@ -269,9 +269,6 @@ func Size(count, each int) int {
 
 // Truth reports whether a value counts as true.
 func Truth(v Value) bool {
-	if testsOff(v) {
-		return false
-	}
 	switch v := Unmark(Defined(v)).(type) {
 	case Bool:
 		return bool(v)

@@ -1,7 +1,6 @@
 # settle type test runs these cases. Scripts run with sh -e in a temporary directory, which is
 # also HOME. A case that changes anything outside of that directory has to say machine: true.
 - name: a note through its life
-  edition: 3
   resources: |
     - example:
         - hello: {text: good morning}
@@ -16,7 +15,6 @@
   pruned: test ! -e .cache/settle-notes/hello  # after the resource has left the manifest
 
 - name: a note that was made by hand
-  edition: 3
   by_hand: mkdir -p .cache/settle-notes; echo 'good morning' >.cache/settle-notes/hello
   resources: |
     - example:

@@ -1,5 +1,4 @@
 # The name of this folder is the name of the type. settle explain TYPE shows what this file says.
-edition: 3
 description: a note with a text, as an example to replace
 example: |
   - hello: {text: good morning}
