@@ -45,8 +45,7 @@ func TestChecksAreLoaded(t *testing.T) {
 		"checks: {all: {command: probe, covers: site#a}}\nresources: [site: [a: {}]]":                                            "check:all file#/a exec#site#a/run; " + ofSite,
 		"resources: [site: [a: {}, b: {ensure: absent}, c: {when: 'false'}, d: {onlyif: 'true'}], outer: [e: {unless: 'true'}]]": ofSite,
 		"vars: {x: a}\ninclude: [more.yaml, {file: more.yaml, vars: {x: b}}, {file: more.yaml, vars: {x: a}, when: 'false'}]":    "check:of-a; check:of-b",
-		"edition: 2\nresources: [shipped: [a: {}]]":                                                                              "",
-		"edition: 3\nresources: [shipped: [a: {}]]":                                                                              "check:shipped#a/up file#/s",
+		"resources: [shipped: [a: {}]]": "check:shipped#a/up file#/s",
 	} {
 		m, problems, warnings := manifests.Load(checkedProject(text))
 		if m == nil || len(warnings) > 0 {

@@ -30,7 +30,7 @@ func TestDistinctFrom(t *testing.T) {
 		{"an unknown property", "resources: [typo: [a: {}]]", `distinct_from: the type has no property "prot"`},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			_, problems, _ := manifests.Load(project("edition: 3\n"+tt.text, files, nil))
+			_, problems, _ := manifests.Load(project(tt.text, files, nil))
 			var messages []string
 			for _, p := range problems {
 				messages = append(messages, p.Message)

@@ -15,7 +15,7 @@ func TestInstancesShareTheirCompiledCode(t *testing.T) {
 	t.Parallel()
 	const jobs = 1000
 	var text strings.Builder
-	text.WriteString("edition: 2\nresources:\n- cron:\n")
+	text.WriteString("resources:\n- cron:\n")
 	for n := range jobs {
 		fmt.Fprintf(&text, "  - job%d: {schedule: '%d 2 * * mon-fri', command: backup, environment: {V%[1]d: x}}\n", n, n%60)
 	}

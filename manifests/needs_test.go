@@ -14,20 +14,16 @@ func TestNeedsOfAShippedType(t *testing.T) {
 	}
 	const job = "  - job: [j: {}]\n"
 	for name, tt := range map[string]struct{ text, want string }{
-		"edition 3 orders": {
-			"edition: 3\nresources:\n" + job + "  - group: [web: {}]\n  - package: [tool: {}]\n  - file: [/d: {ensure: directory}]\n",
+		"needs order the resources": {
+			"resources:\n" + job + "  - group: [web: {}]\n  - package: [tool: {}]\n  - file: [/d: {ensure: directory}]\n",
 			"job#j file#/d group#web package#tool; group#web; package#tool; file#/d",
 		},
-		"edition 2 keeps the written order": {
-			"edition: 2\nresources:\n  - group: [web: {}]\n" + job + "  - package: [tool: {}]\n",
-			"group#web; job#j group#web; package#tool",
-		},
 		"an absent object goes last": {
-			"edition: 3\nresources:\n  - group: [web: {ensure: absent}]\n" + job,
+			"resources:\n  - group: [web: {ensure: absent}]\n" + job,
 			"group#web job#j; job#j",
 		},
 		"a cycle costs no other edge": {
-			"edition: 3\nresources:\n" + job + "  - file: [/d/data: {content: x}, /d: {ensure: directory, require: job#j}]\n",
+			"resources:\n" + job + "  - file: [/d/data: {content: x}, /d: {ensure: directory, require: job#j}]\n",
 			"job#j; file#/d/data file#/d; file#/d job#j",
 		},
 	} {

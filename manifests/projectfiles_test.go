@@ -34,7 +34,7 @@ func TestWhereAFileOfTheProjectIs(t *testing.T) {
 		{"the name", "resources: [named: [x: {}]]", "name cannot have type: file"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			m, problems, _ := manifests.Load(project("edition: 3\n"+tt.text, files, nil))
+			m, problems, _ := manifests.Load(project(tt.text, files, nil))
 			var got []string
 			for _, p := range problems {
 				got = append(got, p.Message)

@@ -83,7 +83,7 @@ func TestInstancesBecomeResources(t *testing.T) {
 			"package#nginx; file#/c/a package#nginx; service#nginx ~file#/c/a ~file#/c/b; exec#checked#a/test service#nginx; file#/c/b file#/c/a package#nginx",
 		},
 		{
-			"a shared resource is left out only of a cycle", "edition: 3\nresources:\n- site: [a: {}, b: {require: exec#x}]\n- exec: [x: {command: 'true', require: package#nginx}]",
+			"a shared resource is left out only of a cycle", "resources:\n- site: [a: {}, b: {require: exec#x}]\n- exec: [x: {command: 'true', require: package#nginx}]",
 			"package#nginx; file#/c/a package#nginx; service#nginx exec#x ~file#/c/a ~file#/c/b; file#/c/b exec#x package#nginx; exec#x package#nginx",
 		},
 		{

@@ -8,11 +8,10 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-func TestUndoFollowsTheEditionUnlessItIsGiven(t *testing.T) {
+func TestUndoIsAutoUnlessItIsGiven(t *testing.T) {
 	t.Parallel()
 	for keys, want := range map[string]model.UndoMode{
-		"": model.UndoNever, "edition: 2": model.UndoNever, "edition: 3": model.UndoAuto,
-		"undo: auto": model.UndoAuto, "edition: 3\nundo: manual": model.UndoManual, "edition: 3\nundo: never": model.UndoNever,
+		"": model.UndoAuto, "undo: auto": model.UndoAuto, "undo: manual": model.UndoManual, "undo: never": model.UndoNever,
 	} {
 		m, problems, _ := manifests.Load(project(keys+"\nresources: []", nil, nil))
 		if m == nil || m.Undo != want {

@@ -1,6 +1,5 @@
 # Defaults and aliases: what the commands of a file, or of one list, have in
 # common is said once; a resource with a long name gets a short one.
-edition: 3
 name: example-defaults
 defaults:
   exec:

@@ -1,6 +1,5 @@
 # A release is unpacked once, and the server is reloaded only when that happened.
 # Should the reload fail, or the run be killed before it, the next run makes up for it.
-edition: 3
 name: example-deploy
 defaults:
   exec: {timeout: 1m}

@@ -1,7 +1,6 @@
 # A health check: 0 is healthy, 1 degraded, 2 a warning, all of them fine; any
 # other exit code fails the run. A check changes nothing, so it never refreshes
 # anybody and never counts as something to do.
-edition: 3
 name: example-health
 resources:
   - exec:

@@ -1,6 +1,5 @@
 # Three commands write a greeting, pack it and publish it, all in work/hello beside this file.
 # A second apply runs nothing. Delete work/hello, and all three run again.
-edition: 3
 name: example-greeting
 resources:
   - exec:

@@ -1,7 +1,6 @@
 # Setting up a host with guards: each command runs only while the host is not
 # yet as it should be, and the service is restarted when its settings changed.
 # work/host stands in for /etc and /srv, so that this needs no root.
-edition: 3
 name: example-host
 parallel: 2
 resources:

@@ -2,7 +2,6 @@
 # the file is compared, what differs is put in its place in one step, and the
 # reload stays owed until it has succeeded. work/httpd stands in for / and
 # httpd/systemctl for the real one, so that this needs no root.
-edition: 3
 name: example-httpd
 resources:
   - file:

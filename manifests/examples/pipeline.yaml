@@ -1,7 +1,6 @@
 # compile -> link -> test -> package, for the C program in the directory pipeline. Each
 # command runs only when the content of its inputs has changed since its last success.
 # It waits for the command that creates one of its inputs.
-edition: 3
 name: example-pipeline
 fail_fast: true
 defaults:

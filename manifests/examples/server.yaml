@@ -1,7 +1,6 @@
 # A server with Debian, Ubuntu or RHEL: admins who log in with their keys and may use sudo, a
 # few settings in the distribution's own sshd_config, and a job for cron. It changes the machine
 # and ends logins with a password: put your own names and keys here before you apply it.
-edition: 3
 name: server
 vars:
   admins:

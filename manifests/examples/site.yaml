@@ -6,7 +6,6 @@
 #
 # Without one it is the test environment. What differs between distributions is
 # asked of the host. work/… stands in for /, so that this needs no root.
-edition: 3
 name: example-site-${var.env}
 description: the web server of ${var.env}
 vars:

@@ -1,7 +1,6 @@
 # A configuration that must never be wrong: the new file is checked under
 # another name before it takes its place. If the check fails, nothing has
 # changed and nothing is restarted. sshd/sshd stands in for the real one.
-edition: 3
 name: example-sshd
 resources:
   - file:

@@ -3,7 +3,6 @@
 # Meant to be applied again and again, for instance by a line in a crontab:
 #   */30 * * * *  settle apply -q /etc/settle/unit.yaml
 # work/unit stands in for /etc/systemd/system and unit/systemctl for the real one.
-edition: 3
 name: example-unit
 defaults:
   file: {mode: "0644"}

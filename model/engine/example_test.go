@@ -15,7 +15,6 @@ import (
 )
 
 const exampleManifest = `
-edition: 3
 resources:
   - exec:
       - build: {command: touch app.bin, creates: app.bin}

@@ -108,12 +108,6 @@ func TestPlanOfAResourceWhoseCheckCannotSucceedYet(t *testing.T) {
 		{"a client waits for an earlier service", 1, []scripted{service, {name: "b", checkErr: unready}}, "after t#service"},
 		{"a service does not wait for an earlier service", 1, []scripted{service, {name: "b", resource: serviceResource("b.service"), checkErr: unready}}, "failed: broken"},
 		{
-			"NeedsEdge accepts only a declared dependency", 1,
-			[]scripted{nginx, {name: "b", checkErr: model.UnreadyError{Err: errScripted, NeedsEdge: true}}},
-			"failed: broken; if t#nginx creates it, add require: t#nginx",
-		},
-		{"require is not suggested without a candidate", 1, []scripted{{name: "b", checkErr: model.UnreadyError{Err: errScripted, NeedsEdge: true}}}, "failed: broken"},
-		{
 			"AnyEdge accepts any dependency", 1,
 			[]scripted{other, {name: "b", require: "other", about: other.about, checkErr: model.UnreadyError{Err: errScripted, AnyEdge: true}}},
 			"after t#other",

@@ -13,8 +13,7 @@ import (
 const program = "#!/bin/sh\necho VERSION >/run/app-version\nexec sleep 1000\n"
 
 // releaseManifest runs a program from an archive as a service.
-const releaseManifest = `edition: 3
-name: example-release
+const releaseManifest = `name: example-release
 vars: {version: "", mirror: "", checksums: {default: {}}}
 resources:
   - archive:

@@ -47,18 +47,17 @@ func TestSkippedGuardMakesAPlanUncertainOnlyIfAChangeIsNeeded(t *testing.T) {
 // The guard stops each check before it calls the service manager.
 func TestRefreshOfAServiceThatAGuardStops(t *testing.T) {
 	for _, row := range []struct {
-		name, edition, guard string
-		isOwed               bool
-		want                 string
+		name, guard string
+		isOwed      bool
+		want        string
 	}{
-		{"a failing onlyif keeps the refresh pending", "2", "onlyif: 'false'", true, "stable: onlyif exit 1 | warning: onlyif exit 1: the refresh stays owed until the guard passes"},
-		{"edition 1 drops the refresh", "1", "onlyif: 'false'", false, "stable: onlyif exit 1 | note: onlyif exit 1: the refresh is dropped; with edition: 2 it stays owed"},
-		{"a passing unless drops the refresh", "2", "unless: 'true'", false, "stable: unless exit 0"},
+		{"a failing onlyif keeps the refresh pending", "onlyif: 'false'", true, "stable: onlyif exit 1 | warning: onlyif exit 1: the refresh stays owed until the guard passes"},
+		{"a passing unless drops the refresh", "unless: 'true'", false, "stable: unless exit 0"},
 	} {
 		t.Run(row.name, func(t *testing.T) {
 			w := newWorkdir(t)
 			w.records = []model.Record{{Kind: model.RecordOwed, ID: "service#settle-test", By: "file#conf", Run: "r0"}}
-			o := w.walk("edition: "+row.edition+"\nresources: [service: [settle-test: {on_refresh: check, "+row.guard+"}]]", engine.Preview)
+			o := w.walk("resources: [service: [settle-test: {on_refresh: check, "+row.guard+"}]]", engine.Preview)
 			w.expect(o, row.want)
 			if isOwed := model.HasCause(o.Causes, model.CauseOwed); isOwed != row.isOwed {
 				t.Errorf("owed: %v, want %v", isOwed, row.isOwed)

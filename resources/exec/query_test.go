@@ -68,7 +68,7 @@ func TestStoredHealthCheckRunsAsDeclared(t *testing.T) {
 	} {
 		t.Run(row.name, func(t *testing.T) {
 			w := newWorkdir(t, "sub/marker")
-			declared := w.load("edition: 3\nchecks: {up: {" + row.properties + "}}\nresources: []").Manifest.Checks[0].Spec
+			declared := w.load("checks: {up: {" + row.properties + "}}\nresources: []").Manifest.Checks[0].Spec
 			restored, err := resources.NewTable(w.world).RestoreCheck(declared.(model.StorableCheck).Form())
 			if err != nil {
 				t.Fatal(err)
@@ -85,7 +85,7 @@ func TestStoredHealthCheckRunsAsDeclared(t *testing.T) {
 // The shell's quoting changes a value with a quote, so a search of the command line would not find the secret.
 func TestSecretThatIsQuotedForAShellCanStillBeRedacted(t *testing.T) {
 	const password = "it's hunter2"
-	const head = "edition: 3\nvars: {password: {default: \"" + password + "\"}}\n"
+	const head = "vars: {password: {default: \"" + password + "\"}}\n"
 	w := newWorkdir(t)
 	redactor, _ := secret.New([]string{password})
 	w.world.Redact = redactor.Stream

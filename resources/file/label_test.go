@@ -42,21 +42,20 @@ func (p *playground) simulateSELinux() map[string]string {
 
 func TestSELinuxTypesThatAnApplySets(t *testing.T) {
 	for _, row := range []struct {
-		name, entries, edition string
-		declarations           []string
-		want                   string
+		name, entries string
+		declarations  []string
+		want          string
 	}{
-		{"setype on an existing file", "f", "1", []string{"f: setype: bin_t"}, "f bin_t"},
-		{"setype on a new file", "", "1", []string{"f: setype: bin_t"}, "f bin_t"},
-		{"the type of the policy in edition 3", "f", "3", []string{"f:"}, "f etc_t"},
-		{"no type in edition 2", "f", "2", []string{"f:"}, ""},
-		{"a copy keeps the setype of a declared entry", "src/a d/a", "3", []string{copiedTree + ", setype: web_t", "d/a: setype: bin_t"}, "a bin_t, d web_t"},
-		{"a declared entry keeps the setype of its copy", "src/a d/a", "3", []string{copiedTree + ", setype: web_t", "d/a: mode: a+r"}, "a web_t, d web_t"},
+		{"setype on an existing file", "f", []string{"f: setype: bin_t"}, "f bin_t"},
+		{"setype on a new file", "", []string{"f: setype: bin_t"}, "f bin_t"},
+		{"the type of the policy", "f", []string{"f:"}, "f etc_t"},
+		{"a copy keeps the setype of a declared entry", "src/a d/a", []string{copiedTree + ", setype: web_t", "d/a: setype: bin_t"}, "a bin_t, d web_t"},
+		{"a declared entry keeps the setype of its copy", "src/a d/a", []string{copiedTree + ", setype: web_t", "d/a: mode: a+r"}, "a web_t, d web_t"},
 	} {
 		t.Run(row.name, func(t *testing.T) {
 			p := newPlayground(t, row.entries)
 			labels := p.simulateSELinux()
-			yaml := "edition: " + row.edition + "\nresources:\n" + declareFiles(row.declarations...)
+			yaml := "resources:\n" + declareFiles(row.declarations...)
 			p.walk(yaml, engine.Apply)
 			var got []string
 			for name, label := range labels {

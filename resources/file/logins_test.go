@@ -45,28 +45,26 @@ func TestChangesThatWouldLockAnAdminOut(t *testing.T) {
 		hostKey = "/etc/ssh/ssh_host_ed25519_key"
 		open    = "home: ensure: directory, mode: a+w"
 	)
-	for _, row := range []struct{ name, entries, edition, declaration, want string }{
-		{"sudo rules of root", "", "3", `/etc/sudoers.d/ops: mode: "0440"`, ""},
-		{"sudo rules of another user", "", "3", "/etc/sudoers.d/ops: owner: deploy", sudoers + " unless it belongs to root; set owner: root"},
-		{"sudo rules that others can write", "", "3", `/etc/sudoers.d/ops: mode: "0666"`, sudoers + " while others may write to it; set mode: go-w"},
-		{"sudo rules that the group root can write", "", "3", `/etc/sudoers.d/ops: mode: "0660"`, ""},
-		{"a file that sudo never reads", "", "3", `/etc/sudoers.d/ops.bak: mode: "0666"`, ""},
+	for _, row := range []struct{ name, entries, declaration, want string }{
+		{"sudo rules of root", "", `/etc/sudoers.d/ops: mode: "0440"`, ""},
+		{"sudo rules of another user", "", "/etc/sudoers.d/ops: owner: deploy", sudoers + " unless it belongs to root; set owner: root"},
+		{"sudo rules that others can write", "", `/etc/sudoers.d/ops: mode: "0666"`, sudoers + " while others may write to it; set mode: go-w"},
+		{"sudo rules that the group root can write", "", `/etc/sudoers.d/ops: mode: "0660"`, ""},
+		{"a file that sudo never reads", "", `/etc/sudoers.d/ops.bak: mode: "0666"`, ""},
 		{
-			"a public host key", "etc/ssh/ssh_host_ed25519_key@0600", "3", hostKey + `: mode: "0644"`,
+			"a public host key", "etc/ssh/ssh_host_ed25519_key@0600", hostKey + `: mode: "0644"`,
 			"warning: sshd ignores the host key " + hostKey + ` while others have access to it, and takes no login without one; set mode: "0600"`,
 		},
-		{"a host key for the group ssh_keys", "", "3", hostKey + `: mode: "0640", group: ssh_keys`, ""},
-		{"a writable home", "home/keys", "3", open, "warning: mode 0777 of DIR/home ends logins"},
-		{"a writable home is a note in edition 2", "home/keys", "2", open, "note: mode 0777 of DIR/home ends logins"},
-		{"a home that was writable before", "home/@0757", "3", open, ""},
-		{"writable keys below a directory", "home/@0777 home/keys", "3", open + ", recurse_mode: true", "warning: mode 0666 of DIR/home/keys ends logins"},
-		{"writable keys are a note in edition 2", "home/@0777 home/keys", "2", open + ", recurse_mode: true", "note: mode 0666 of DIR/home/keys ends logins"},
-		{"keys that were writable before", "home/@0777 home/keys@0646", "3", open + ", recurse_mode: true", ""},
+		{"a host key for the group ssh_keys", "", hostKey + `: mode: "0640", group: ssh_keys`, ""},
+		{"a writable home", "home/keys", open, "warning: mode 0777 of DIR/home ends logins"},
+		{"a home that was writable before", "home/@0757", open, ""},
+		{"writable keys below a directory", "home/@0777 home/keys", open + ", recurse_mode: true", "warning: mode 0666 of DIR/home/keys ends logins"},
+		{"keys that were writable before", "home/@0777 home/keys@0646", open + ", recurse_mode: true", ""},
 	} {
 		t.Run(row.name, func(t *testing.T) {
 			p := newPlayground(t, row.entries)
 			p.relocateEtc()
-			d, err := p.check("edition: "+row.edition+"\nresources:\n"+declareFiles(row.declaration), model.Ask{})
+			d, err := p.check("resources:\n"+declareFiles(row.declaration), model.Ask{})
 			if !d.Act {
 				t.Errorf("no change: %s, %v", d.Reason, err)
 			}

@@ -86,22 +86,21 @@ func TestSecretsAndEncryptedFilesInACheck(t *testing.T) {
 		vault  = "src/v=$ANSIBLE_VAULT;1.1;AES256 d/"
 		advice = "; for its clear text, move it out of the directory, and give it a resource of its own with decrypt: true"
 	)
-	for _, row := range []struct{ name, entries, edition, declaration, want string }{
+	for _, row := range []struct{ name, entries, declaration, want string }{
 		{
-			"a secret in a public file", "", "3", "f: content: hunter2",
+			"a secret in a public file", "", "f: content: hunter2",
 			`missing | note: its content has a secret, and mode 0644 lets everyone read the new file; set mode: "0600", and as owner the user who reads it`,
 		},
-		{"a secret in a private file", "", "3", `f: content: hunter2, mode: "0640"`, "missing"},
+		{"a secret in a private file", "", `f: content: hunter2, mode: "0640"`, "missing"},
 		{
-			"a vault in a copy is refused", vault, "3", copiedTree,
+			"a vault in a copy is refused", vault, copiedTree,
 			"error: the source of DIR/d/v is encrypted with ansible-vault" + advice + "; decrypt: false copies it as it is",
 		},
-		{"edition 2 copies it with a note", vault, "2", copiedTree, "v: missing | note: DIR/d/v is copied as it is, encrypted with ansible-vault" + advice},
-		{"decrypt: false copies it", vault, "3", copiedTree + ", decrypt: false", "v: missing"},
+		{"decrypt: false copies it", vault, copiedTree + ", decrypt: false", "v: missing"},
 	} {
 		t.Run(row.name, func(t *testing.T) {
 			p := newPlayground(t, row.entries)
-			p.expect(p.describe(p.check("edition: "+row.edition+"\nresources:\n"+declareFiles(row.declaration), model.Ask{})), row.want)
+			p.expect(p.describe(p.check("resources:\n"+declareFiles(row.declaration), model.Ask{})), row.want)
 		})
 	}
 }

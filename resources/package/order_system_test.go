@@ -8,8 +8,7 @@ import "strings"
 // needs the command above it. A file, a purge and a guard find nothing to do before the package. None of them says so.
 func (h *host) testRepositoryFurtherDown() {
 	h.Shell(h.t, debTools+`build early 1.0 '' 'mkdir /etc/early; touch /etc/early/default /etc/early.d/default; ln -s /bin/cp /usr/bin/early' ''; publish; apt-get -qq update`)
-	path := h.Write(h.t, "order.yaml", `edition: 3
-name: order
+	path := h.Write(h.t, "order.yaml", `name: order
 resources:
   - package: [early]
   - file: [/etc/early/conf: {content: one}, /etc/early/default: {ensure: absent, notify: exec#reload}]

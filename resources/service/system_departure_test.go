@@ -9,7 +9,7 @@ import (
 
 // testDeparture replaces a daemon that has an account of its own by one that fails.
 func (h *host) testDeparture() {
-	const head = "edition: 3\nname: departure\nprune: true\nresources:\n"
+	const head = "name: departure\nprune: true\nresources:\n"
 	const old = head + `  - user: [worker: {system: true}]
   - file: [/etc/systemd/system/worker.service: {content: "[Service]\nUser=worker\nExecStart=/bin/sleep 1000\n"}]
   - service: [worker: {steady: 0, require: user#worker}]
@@ -37,7 +37,7 @@ func (h *host) testDeparture() {
 	h.says("plan -q --detailed-exitcode", guarded, 2, "service#worker")
 	h.says("apply -q --undo never", guarded, 0, "service#worker")
 
-	const tuned = "edition: 3\nname: tuned\nprune: true\nresources:\n  - file: [/root/tuned.conf: {content: x, notify: service#tuned}%s]\n" +
+	const tuned = "name: tuned\nprune: true\nresources:\n  - file: [/root/tuned.conf: {content: x, notify: service#tuned}%s]\n" +
 		"  - service: [tuned: {steady: 0, refresh: reload, on_refresh: check, onlyif: test ! -e /root/tuned.hold%s}]\n"
 	h.addReloader("tuned")
 	h.says("apply", fmt.Sprintf(tuned, ", /root/tuned.env: {content: x}", ", restart_on: file#/root/tuned.env"), 0, "restarted")

@@ -10,8 +10,7 @@ import (
 // Each service is stopped while the file to which it subscribes is held.
 func (h *host) testStartDuringHold() {
 	manifest := func(content, fresh string) string {
-		return fmt.Sprintf(`edition: 3
-name: held
+		return fmt.Sprintf(`name: held
 undo: manual
 resources:
   - file: [/root/held.conf: {content: %s}]
@@ -32,7 +31,7 @@ echo ensure=present
 [ -z "${SETTLE_HELD-}" ] || printf '@drift=it is due\n@stays=a migration\n'
 `)
 	h.sh("cd " + path.Dir(program) + `; mkdir -p types/migration; install migration.sh types/migration
-printf 'edition: 3\nprogram: migration.sh\n' >types/migration/type.yaml`)
+printf 'program: migration.sh\n' >types/migration/type.yaml`)
 	h.says("apply", manifest("good", "stopped"), 0)
 	bad := manifest("bad", "running")
 	h.says("apply", bad, 0)

@@ -158,7 +158,7 @@ func (h *host) testNewInitScript() {
 	} {
 		h.sh(c.setup)
 		for _, command := range []string{"plan", "apply"} {
-			if out, code := h.manifest(command, "edition: 3\nname: "+c.unit+"\nresources: ["+c.resource+"service: ["+c.unit+": {steady: 0}]]\n"); code != 0 {
+			if out, code := h.manifest(command, "name: "+c.unit+"\nresources: ["+c.resource+"service: ["+c.unit+": {steady: 0}]]\n"); code != 0 {
 				h.t.Errorf("%s of %s exits %d:\n%s", command, c.unit, code, out)
 			}
 		}

@@ -52,8 +52,7 @@ systemctl daemon-reload; ! systemctl start piece@manual`)
 
 func (h *host) testUndoOfParts() {
 	manifest := func(name, refresh string) string {
-		return fmt.Sprintf(`edition: 3
-name: group-%[1]s
+		return fmt.Sprintf(`name: group-%[1]s
 resources:
   - file: [/root/member.%[1]s: {content: wrong, notify: service#group}]
   - service: [group: {unit: group@%[1]s, refresh: %[2]s}]
@@ -80,8 +79,7 @@ systemctl add-wants group@pair.service dud.service 2>&1; systemctl start dud; sy
 // Each run brings a running service down, and the resource of that service starts it again.
 func (h *host) testUndoOfRepairs() {
 	manifest := func(name, other, member string) string {
-		return fmt.Sprintf(`edition: 3
-name: group-%[1]s
+		return fmt.Sprintf(`name: group-%[1]s
 resources:
   - file: [/root/member.%[1]s: {content: wrong, notify: service#group@%[1]s}, /root/other.%[1]s: {content: %[2]s}]
   - service: [group@%[1]s: {}, member@%[1]s: {%[3]s}]
@@ -104,8 +102,7 @@ resources:
 	h.says("apply", manifest("waiting", "b", waiting), 1, "held: file#/root/member.waiting")
 	h.expect("member@waiting", "ActiveState", "active")
 
-	const paused = `edition: 3
-name: group-paused
+	const paused = `name: group-paused
 resources:
   - exec: [pause: {command: systemctl stop member@paused, undo: /bin/true}]
   - service: [member@paused: {steady: 0}]

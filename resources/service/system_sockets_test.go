@@ -19,31 +19,31 @@ printf '[Unit]\nRequires=door.socket\n[Service]\nExecStart=/bin/sleep 1000\n[Ins
 printf '[Socket]\nListenStream=/run/door.sock\nService=porter.service\n[Install]\nWantedBy=elder.service\n' >door.socket
 systemctl daemon-reload; systemctl -q enable --now porter`)
 	const told = "door.socket starts porter.service on demand"
-	expect := func(command, edition, services string, code int, isTold bool) {
+	expect := func(command, services string, code int, isTold bool) {
 		h.t.Helper()
-		out, got := h.manifest(command+" --strict", "edition: "+edition+"\nname: sockets\nresources: [service: ["+services+"]]\n")
+		out, got := h.manifest(command+" --strict", "name: sockets\nresources: [service: ["+services+"]]\n")
 		if got != code || strings.Contains(out, told) != isTold {
-			h.t.Errorf("%s of %s in edition %s exits %d, want %d; the socket should be named: %t\n%s", command, services, edition, got, code, isTold, out)
+			h.t.Errorf("%s of %s exits %d, want %d; the socket should be named: %t\n%s", command, services, got, code, isTold, out)
 		}
 	}
-	expect("apply", "3", "porter: {}", 0, false)
-	expect("plan", "2", "porter: {ensure: stopped}", 0, true)
-	expect("apply", "2", "porter: {ensure: any, enable: false}", 0, true)
-	expect("apply", "2", "porter: {ensure: stopped}", 0, true)
-	expect("apply", "3", "porter: {ensure: stopped}, door.socket: {}", 0, false)
+	expect("apply", "porter: {}", 0, false)
+	expect("plan", "porter: {ensure: stopped}", 1, true)
+	expect("apply", "porter: {ensure: any, enable: false}", 1, true)
+	expect("apply", "porter: {ensure: stopped}", 1, true)
+	expect("apply", "porter: {ensure: stopped}, door.socket: {}", 0, false)
 
 	stopLogging := h.logCalls()
 	h.sh("rm -f /root/calls")
-	expect("apply", "3", "porter: {ensure: stopped}", 1, true)
+	expect("apply", "porter: {ensure: stopped}", 1, true)
 	if calls := h.sh("cat /root/calls"); calls != "show" {
 		h.t.Errorf("systemctl was called for\n%s", calls)
 	}
 	stopLogging()
 
 	h.sh("systemctl stop door.socket")
-	expect("apply", "3", "porter: {ensure: stopped}", 0, false)
+	expect("apply", "porter: {ensure: stopped}", 0, false)
 	h.sh("systemctl -q enable door.socket")
-	expect("apply", "2", "porter: {ensure: stopped}", 0, true)
+	expect("apply", "porter: {ensure: stopped}", 1, true)
 }
 
 // The units are built as rsyslog's are: a message reaches the socket while the service stops.
@@ -53,7 +53,7 @@ printf '[Socket]\nListenFIFO=/run/inbox\n' >inbox.socket
 printf '[Unit]\nRequires=inbox.socket\n[Service]\nExecStart=/bin/sleep 1000\nExecStopPost=/bin/sh -c "echo stopped 1<>/run/inbox"
 [Install]\nWantedBy=multi-user.target\nAlias=inbox.service\n' >/usr/lib/systemd/system/reader.service
 systemctl -q enable --now reader`)
-	const manifest = "edition: 3\nname: reader\nresources: [service: [reader: {ensure: stopped, enable: false, steady: 0}]]\n"
+	const manifest = "name: reader\nresources: [service: [reader: {ensure: stopped, enable: false, steady: 0}]]\n"
 	for _, command := range []string{"plan --strict", "apply --strict", "apply --strict --detailed-exitcode"} {
 		if out, code := h.manifest(command, manifest); code != 0 {
 			h.t.Errorf("%s exits %d:\n%s", command, code, out)

@@ -86,6 +86,5 @@
         - b: {path: link, match: ^port, ensure: absent}
   conflict: [line#a, line#b]
 - name: a line that was written by hand
-  edition: 3
   by_hand: printf 'a=1\nport=22\n' >conf
   resources: "- line: [port: {path: conf, line: port=22, match: ^port=}]"

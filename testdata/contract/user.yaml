@@ -19,9 +19,9 @@
   secret: EEXGAjibyFMeVKZQ.hqu21bZxtPAcDsUycKljM8jLB3WNLnS6rQvoVxQYYXX132xHBSnvrJvxwgAJs3leXs5p/
   verify: test "$(stat -c %U:%G /home/una/app/notes)" = una:crew && grep -q a@test /home/una/.ssh/authorized_keys
   drift: gpasswd --delete una crew
-  pruned: | # before edition 3 a user that settle has found stays in crew, and so crew stays
-    test -z "$(getent passwd una svc)$(getent group una)"
-    getent group crew | grep ':former$'; getent group svc; test -e /home/una/.bashrc
+  pruned: |
+    test -z "$(getent passwd una svc)$(getent group una crew)"
+    getent passwd former; getent group svc; test -e /home/una/.bashrc
   then:
     - {do: "sed -i 's/system: true/system: true, comment: worker/' settle.yaml", shows: [worker], verify: getent passwd svc | grep worker}
   waives: {edit: it reads no file of the project}

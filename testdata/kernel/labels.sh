@@ -6,13 +6,13 @@ set -u
 [ "$(getenforce)" = Enforcing ] || { echo "SELinux is not enforcing" >&2 && exit 69; }
 export NO_COLOR=1
 work=$(mktemp -d -p /root) && cd "$work" || exit
-edition=3 failures=0 top=/srv/labels web=httpd_sys_content_t
+failures=0 top=/srv/labels web=httpd_sys_content_t
 
 failed() { failures=$((failures + 1)) && echo "FAILED: $1" && sed 's/^/    /' settle.yaml output; }
 expect() { found=$(eval "$1") || failed "$1: $found"; }
 says() { tr -s ' \n' '  ' <output | grep -qF -- "$1" || failed "want the words: $1"; }
-manifest() { { printf 'edition: %s\nname: trial\nresources:\n' "$edition" && printf '  - %s\n' "$@"; } >settle.yaml; }
-begin() { edition=$2 && export SETTLE_STATE_DIR="$work/state-$1-$2" && rm -rf $top && mkdir $top && echo "trying $1 in edition $2"; }
+manifest() { { printf 'name: trial\nresources:\n' && printf '  - %s\n' "$@"; } >settle.yaml; }
+begin() { export SETTLE_STATE_DIR="$work/state-$1" && rm -rf $top && mkdir $top && echo "trying $1"; }
 applies() { manifest "$@"; settle apply >output 2>&1 || failed "want success"; }
 keeps() { settle apply --detailed-exitcode >output 2>&1 || failed "want no change"; }
 undoes() { settle undo --yes >output 2>&1 || failed "want an undo"; }
@@ -35,34 +35,30 @@ mkdir -p tree/bin tree/lib && echo 1 >tree/bin/tool && echo 1 >tree/index.html &
 tar -C tree -czf 1.tgz . && echo 2 >tree/new.html && tar -C tree -czf 2.tgz .
 
 try_new_entries() {
-  for e in 2 3; do
-    begin new $e
-    ln -s /opt $top/link
-    applies "file:
+  begin new
+  ln -s /opt $top/link
+  applies "file:
     - /etc/exports: {content: ''}
     - /opt/labels-a/bin/tool: {content: x, parents: true}
     - /opt/labels-b: {source: tree, recurse: true}
     - $top/link/labels-c/bin/link: {ensure: link, target: /bin/sh, parents: true}" \
-      'line: [allow: {path: /etc/hosts.deny.labels, line: x, create: true}, host: {path: /etc/ethers, line: x, create: true}]' \
-      "archive: [app: {url: 'file://$work/1.tgz', extract_parent: /opt/labels-d/app}]"
-    has exports_t /etc/exports
-    has bin_t /opt/labels-[abc]/bin /opt/labels-d/app/bin/tool
-    follows_policy /etc/exports /etc/ethers /opt/labels-?
-    keeps
-    rm -rf /etc/exports /etc/ethers /etc/hosts.deny.labels /opt/labels-?
-  done
+    'line: [allow: {path: /etc/hosts.deny.labels, line: x, create: true}, host: {path: /etc/ethers, line: x, create: true}]' \
+    "archive: [app: {url: 'file://$work/1.tgz', extract_parent: /opt/labels-d/app}]"
+  has exports_t /etc/exports
+  has bin_t /opt/labels-[abc]/bin /opt/labels-d/app/bin/tool
+  follows_policy /etc/exports /etc/ethers /opt/labels-?
+  keeps
+  rm -rf /etc/exports /etc/ethers /etc/hosts.deny.labels /opt/labels-?
 }
 
 try_keys() {
-  begin keys 2
+  begin keys
   ssh-keygen -q -t ed25519 -N '' -f key
   user="user: [labels: {ssh_keys: ['$(cat key.pub)'], ssh_key_pair: ed25519}]"
   applies "$user"
   follows_policy /home/labels
   expect 'logs_in labels'
   chcon -R -t user_home_t /home/labels/.ssh # as settle 0.3 left it
-  keeps
-  edition=3
   applies "$user"
   says 'label of .ssh user_home_t → ssh_home_t'
   expect 'logs_in labels'
@@ -83,16 +79,15 @@ try_keys() {
 }
 
 try_labels_by_hand() {
-  begin hand 2
+  begin hand
   mkdir $top/hand $top/site && chcon -t $web $top/hand $top/site
-  set -- "file: [$top/hand/a/b: {content: x, parents: true}, $top/hand/l: {ensure: link, target: a}, $top/hand/c: {content: x, write: in_place}]"
-  applies "$1" "archive: [site: {url: 'file://$work/1.tgz', extract_parent: $top/site, purge: true}]"
-  has $web $top/hand/* $top/hand/a/b $top/site $top/site/bin/*
+  mkdir $top/hand/a && printf x >$top/hand/a/b && printf x >$top/hand/c && ln -s a $top/hand/l
+  applies "archive: [site: {url: 'file://$work/1.tgz', extract_parent: $top/site, purge: true}]"
+  has $web $top/site
   chcon -t etc_t $top/site/index.html
-  applies "$1" "archive: [next: {url: 'file://$work/2.tgz', extract_parent: $top/site, purge: true}]"
+  applies "archive: [next: {url: 'file://$work/2.tgz', extract_parent: $top/site, purge: true}]"
   has etc_t $top/site/index.html
-  has $web $top/site/new.html $top/hand/a/b
-  edition=3
+  follows_policy $top/site/new.html
   manifest "file: [$top/hand/a/b: {content: y}, $top/hand/l: {ensure: link, target: a}, $top/hand/c: {content: y, write: in_place}, $top/hand/d: {}]" \
     "archive: [other: {url: 'file://$work/1.tgz', extract_parent: $top/hand/e/f}]"
   settle plan >output 2>&1
@@ -104,7 +99,7 @@ try_labels_by_hand() {
 }
 
 try_setype() {
-  begin setype 3
+  begin setype
   touch $top/old $top/shared && chcon -t public_content_t $top/shared
   applies "file:
     - $top/old: {setype: $web}
@@ -125,7 +120,7 @@ try_setype() {
 }
 
 try_backups() {
-  begin backups 3
+  begin backups
   mkdir $top/d && echo 1 >$top/d/f && ln -s f $top/d/l && chcon -hR -t $web $top/d
   applies "file: [$top/d: {ensure: absent, force: true, backup: true}]"
   settle restore last $top/d >output 2>&1 || failed "want a restoration"
@@ -133,7 +128,7 @@ try_backups() {
 }
 
 try_new_context() {
-  begin context 3
+  begin context
   contexts=/etc/selinux/default/contexts/files/file_contexts.local
   echo "$top/late system_u:object_r:$web:s0" >rule
   applies "file: [$top/early: {}]" "exec: [add: {command: [sh, -c, 'cat rule >>$contexts'], require: 'file#$top/early'}]" \
@@ -143,7 +138,7 @@ try_new_context() {
 }
 
 try_limits() {
-  begin limits 3
+  begin limits
   mkdir $top/fixed $top/own && mount -t tmpfs -o context=system_u:object_r:$web:s0 tmpfs $top/fixed
   applies "file: [$top/fixed/a: {content: x}, $top/fixed/b: {setype: $web}]" "archive: [a: {url: 'file://$work/1.tgz', extract_parent: $top/fixed/c}]"
   keeps
@@ -168,13 +163,11 @@ count_questions() {
 }
 
 try_many_files() {
-  begin many 3
+  begin many
   manifest "file: [$top/d/: {}, $top/l: {ensure: link, target: d}, $top/tree: {source: tree, recurse: true}, $(seq -f "$top/%g: {content: x}," -s ' ' 1000)]"
   for n in $(seq 900); do printf x >$top/"$n"; done
   count_questions 4 # for the entries that exist, and for the new ones of each kind
   count_questions 1
-  sed -i 's/^edition: 3/edition: 2/' settle.yaml
-  count_questions 0
 }
 
 [ $# -gt 0 ] || set -- new_entries keys labels_by_hand setype backups new_context limits many_files

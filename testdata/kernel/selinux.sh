@@ -8,7 +8,7 @@ cd "$(mktemp -d)"
 export NO_COLOR=1 SETTLE_STATE_DIR="$PWD/state"
 trap 'setenforce 1' EXIT
 
-applies() { printf 'edition: 3\nresources: [%s]\n' "$1" >settle.yaml && settle apply --prune; }
+applies() { printf 'resources: [%s]\n' "$1" >settle.yaml && settle apply --prune; }
 is_mode() { getenforce | grep -ix "$1" && grep -x "SELINUX=$2" /etc/selinux/config; }
 is_type() { stat -c %C "$1" | grep ":$2:"; }
 

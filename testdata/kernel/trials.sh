@@ -5,13 +5,13 @@ set -u
 [ -e /etc/settle-disposable ] || { echo "this is only for the machine of testdata/kernel/run" >&2 && exit 64; }
 export NO_COLOR=1
 mkdir -p /root/site && cd /root/site || exit
-edition=3 failures=0
+failures=0
 
 failed() { failures=$((failures + 1)) && echo "FAILED: $1" && sed 's/^/    /' settle.yaml output; }
 expect() { found=$(eval "$1") || failed "$1: $found"; }
 says() { tr -s ' \n' '  ' <output | grep -qF -- "$1" || failed "want the words: $1"; }
 shows() { findmnt -no OPTIONS "$1" | tr , '\n' | grep -qx "$2"; }
-manifest() { { printf 'edition: %s\nname: trial\nprune: true\nresources:\n' $edition && printf '  - %s\n' "$@"; } >settle.yaml; }
+manifest() { { printf 'name: trial\nprune: true\nresources:\n' && printf '  - %s\n' "$@"; } >settle.yaml; }
 begin() { export SETTLE_STATE_DIR="/root/state/$1" && echo "trying $1"; }
 
 # applies RESOURCE…: settle asks get again after each change, so success means that it has converged.
@@ -32,14 +32,12 @@ try_wrong_entries() {
   begin entries
   mkfs.ext4 -qF -L data /dev/vdb
   mount --mkdir /dev/vdb /srv/data
-  edition=2
   refuses 'of type ext4, not xfs' 'mount: [/srv/data: {source: /dev/vdb, fstype: xfs}]'
   refuses 'of type ext4, not ext3' 'mount: [/srv/data: {source: LABEL=data, fstype: ext3, mounted: false}]'
   refuses 'mount: /srv/data' 'mount: [/srv/data: {source: /dev/vdb, options: "remount,noatime"}]'
   refuses 'mount: /srv/data' 'mount: [/srv/data: {source: /dev/vdb, options: noatmie}]'
   umount /srv/data
   refuses 'would stop the next boot' 'mount: [/srv/data: {source: /dev/vdb, options: noatmie, mounted: false}]'
-  edition=3
   refuses 'no device has LABEL=dta' 'mount: [/srv/data: {source: LABEL=dta, unmounted: true}]'
   refuses 'no unit none.service' 'mount: [/srv/data: {source: /dev/vdb, options: x-systemd.requires=none.service}]'
   truncate -s 32M /srv/image && mkfs.ext4 -q /srv/image

@@ -3,7 +3,6 @@
 # the machine, so name your own repository, and check the port of ssh, before you apply it:
 #
 #   SETTLE_VAR_database_password=… settle apply
-edition: 3
 name: shop
 prune: true
 vars:

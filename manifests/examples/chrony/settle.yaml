@@ -1,6 +1,5 @@
 # Time from the network, on Debian and RHEL: one manifest of three resources. What
 # differs between the two families is data, and each family has a level for it.
-edition: 3
 name: chrony
 vars:
   service: chronyd

@@ -6,7 +6,6 @@
 #   settle apply
 #
 # Timers need the password too: put it into an encrypted file (settle help secrets).
-edition: 3
 name: cluster
 prune: true
 hosts:

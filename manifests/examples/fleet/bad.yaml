@@ -1,5 +1,4 @@
 # A release that fails: its migration ends with exit code 3.
-edition: 3
 name: web
 vars:
   machine: {type: string, required: true}

@@ -2,7 +2,6 @@
 # again whenever it changes. A site with a mistake stops nothing: nginx refuses it, goes on
 # with the old one, and its own words are in the report. The reload stays owed until an
 # apply with a site that nginx accepts.
-edition: 3
 name: nginx
 vars:
   port: 8080

@@ -1,7 +1,6 @@
 # A Choria server whose configuration a helper decides. helper.sh, helper.py and helper.rb each sign its certificate with
 # a throwaway CA, which needs OpenSSL 3. After an apply, "choria server --config work/etc/choria/server.conf" starts.
 # It connects once you have replaced broker.example.net in the helper, and the broker uses work/ca.pem too.
-edition: 3
 name: example-provision
 resources:
   - exec:

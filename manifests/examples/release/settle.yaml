@@ -2,7 +2,6 @@
 # way back. If the new version does not answer, settle switches back to the former one. See "settle help artifacts".
 #   settle type add app
 #   settle apply --var version=1.0.0
-edition: 3
 name: example-release
 vars:
   version: 1.1.0

@@ -3,7 +3,6 @@
 # neither role knows of the other. As root on Debian:
 #
 #   settle apply site/roles.yaml && curl localhost:8080/api/
-edition: 3
 name: example-roles
 vars:
   port: 8080

@@ -4,7 +4,6 @@
 #
 #   cat ~/.ssh/id_ed25519.pub /etc/ssh/ssh_host_ed25519_key.pub >.recipients
 #   settle secret edit secrets.yaml.age     # write: backend_password: …
-edition: 3
 name: sites
 vars:
   sites:

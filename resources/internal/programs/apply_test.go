@@ -79,11 +79,6 @@ func TestBackupPrecedesDestruction(t *testing.T) {
 			get:  loses, noState: true,
 			want: "error: refusing to destroy DIR/data | no state directory | calls: [get]",
 		},
-		{
-			name: "no state directory in edition 2",
-			get:  loses, noState: true, edition: 2,
-			want: "edition 3 refuses it | calls: [get;remove;get]",
-		},
 		{name: "the path contains the state", get: `present "@loses=DIR"`, want: "error: refusing | overlaps"},
 		{
 			name: "too much data",

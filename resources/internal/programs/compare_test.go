@@ -80,11 +80,6 @@ func TestCompare(t *testing.T) {
 			want: `error: thing#a declares "x" too, with another color`,
 		},
 		{
-			name:    "edition 2 allows the contradiction",
-			edition: 2, declared: "color: red", others: "b: {color: blue}", get: "present color=red @object=x",
-			want: "red → blue",
-		},
-		{
 			name:     "two resources agree",
 			declared: "color: red", others: "b: {color: red}", get: "absent @object=x",
 			want: "Traces: created b",
@@ -138,11 +133,6 @@ func TestSecretsAreNeitherShownNorRecorded(t *testing.T) {
 			name:     "only the credentials of a URL differ",
 			declared: "color: 'https://u:hunter22@h/'", get: "present color=https://u:old-word@h/",
 			want: "Action: change", not: "hunter22 | old-word | →",
-		},
-		{
-			name:    "edition 2 records credentials with a note",
-			edition: 2, typeKeys: "prune: true", declared: "color: 'https://u:a-word@h/'", get: "absent",
-			want: "Notes: the state keeps the credentials",
 		},
 	})
 }

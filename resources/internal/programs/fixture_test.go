@@ -56,7 +56,6 @@ const usualVars = `
 // for the test's temporary directory. The run redacts the secret hunter22.
 type row struct {
 	name     string
-	edition  int    // 3 by default
 	vars     string // of type.yaml; usualVars by default
 	typeKeys string // the other keys of type.yaml
 	declared string // the properties of thing#a
@@ -139,8 +138,7 @@ func (f *fixture) load() {
 
 // read starts a run with the given resources of the type `thing`, and returns the manifest's first problem.
 func (f *fixture) read(things string) error {
-	edition := fmt.Sprintf("edition: %d\n", cmp.Or(f.edition, 3))
-	f.write("types/thing/type.yaml", edition+"program: thing.sh\nvars: "+cmp.Or(f.vars, usualVars)+"\n"+f.typeKeys)
+	f.write("types/thing/type.yaml", "program: thing.sh\nvars: "+cmp.Or(f.vars, usualVars)+"\n"+f.typeKeys)
 	f.write("types/thing/thing.sh", fmt.Sprintf(script, cmp.Or(f.after, f.get, ":"), cmp.Or(f.get, ":"), f.set, f.verb))
 	secrets, _ := secret.New([]string{"hunter22"})
 	world := resources.World{Run: cmp.Or(f.run, rand.Text()), Environ: f.environ, Redact: secrets.Stream}
@@ -149,7 +147,7 @@ func (f *fixture) read(things string) error {
 		f.must(os.MkdirAll(world.StateDir, 0o700))
 	}
 	f.table = resources.NewTable(world)
-	src := manifests.Source{Path: "settle.yaml", Dir: f.dir, Bytes: f.expand(edition + "resources:\n- thing: [" + things + "]\n" + f.rest)}
+	src := manifests.Source{Path: "settle.yaml", Dir: f.dir, Bytes: f.expand("resources:\n- thing: [" + things + "]\n" + f.rest)}
 	src.Include = os.ReadFile
 	src.List = func(dir string) ([]string, error) { return fs.Glob(os.DirFS(dir), "*") }
 	src.Folders = manifests.Folders{Program: f.table.Program, Guards: f.table.Guards}

@@ -28,8 +28,8 @@ func (m box) testAccess(t *testing.T) {
 		{"chmod 750 /home/kim", withKey("kim", ""), "kim may not enter /home/kim"},
 		{"chown kim /home/kim; chage -M 90 -d 100 kim", withKey("kim", ""), "set password_max_days: -1"},
 		{"chage --maxdays -1 kim", withKey("kim", ""), silent},
-		{"", `- file: [{/home/kim: {group: users, mode: "0770"}}]`, "note: "},
-		{"chmod 750 /home/kim", "edition: 3\nresources: [file: [/home/kim/.ssh: {owner: daemon, mode: a+rx}]]", warns},
+		{"", `- file: [{/home/kim: {group: users, mode: "0770"}}]`, warns},
+		{"chmod 750 /home/kim", "resources: [file: [/home/kim/.ssh: {owner: daemon, mode: a+rx}]]", warns},
 		{"chown kim /home/kim/.ssh", `- file: [{/home/kim/.ssh/authorized_keys: {owner: root}}]`, "this ends the logins of kim by key"},
 		{"", `- file: [{/home/kim/.ssh/authorized_keys: {mode: "0644"}}, {/home/kim: {ensure: directory, mode: "0755"}}]`, "!ends the logins"},
 		{
@@ -125,23 +125,21 @@ func (m box) testGuards(t *testing.T) {
 	}
 	// eve can log in today, but not after 90 days.
 	m.Shell(t, "usermod -p '*' root; chage -d $(date +%F) -M 90 eve; echo '"+keyA+"' >/root/.ssh/authorized_keys")
-	m.settle(t, overSSH+" settle plan --no-state "+m.Write(t, "old.yaml", revoke), 0)
-	const edition3 = "edition: 3\nresources:\n"
 	m.walk(t, []step{
-		{name: "beside an admin who will age out", code: 1, prefix: overSSH, manifest: edition3 + revoke, shows: []string{"will lock out eve"}},
+		{name: "beside an admin who will age out", code: 1, prefix: overSSH, manifest: revoke, shows: []string{"will lock out eve"}},
 		{
 			name: "root's password with a maximum age", code: 1, prefix: overSSH, before: "usermod -p '" + hashOne + "' root; chage -M 90 root",
-			manifest: edition3 + `- user: [{root: {password: "*"}}]`, shows: []string{"which has a maximum age"},
+			manifest: `- user: [{root: {password: "*"}}]`, shows: []string{"which has a maximum age"},
 		},
 		{
 			name: "beside an admin whose maximum age goes", code: 2, prefix: overSSH, before: "usermod -p '*' root; chage -M -1 root",
-			manifest: edition3 + revoke + "\n- user: [{eve: {password_max_days: -1}}]",
+			manifest: revoke + "\n- user: [{eve: {password_max_days: -1}}]",
 		},
 		{
 			name: "the caller's password with a maximum age", code: 1, prefix: asSam, before: "usermod -p '" + hashOne + "' sam; chage -M 90 sam",
-			manifest: edition3 + password, shows: []string{"which has a maximum age", "or set password_max_days: -1"},
+			manifest: password, shows: []string{"which has a maximum age", "or set password_max_days: -1"},
 		},
-		{name: "both go", code: 2, prefix: asSam, manifest: edition3 + `- user: [{sam: {password: "*", password_max_days: -1}}]`},
+		{name: "both go", code: 2, prefix: asSam, manifest: `- user: [{sam: {password: "*", password_max_days: -1}}]`},
 	})
 }
 

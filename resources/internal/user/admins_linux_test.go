@@ -6,8 +6,7 @@ import (
 )
 
 // team has two admins, and a user who is none.
-const team = `edition: 3
-name: admins
+const team = `name: admins
 checks: {site: {command: grep -q good /srv/site, patience: 0}}
 resources:
 - group: [{old: {}}, {new: {}}]

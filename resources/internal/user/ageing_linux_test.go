@@ -34,9 +34,8 @@ func (m box) testAgeing(t *testing.T) {
 		},
 		{
 			name: "a lock after sudo su -", code: 1, prefix: afterSu,
-			manifest: "edition: 3\nresources: [user: [keyed: {locked: true}]]", shows: []string{"keyed runs settle through sudo"},
+			manifest: "resources: [user: [keyed: {locked: true}]]", shows: []string{"keyed runs settle through sudo"},
 		},
-		{name: "the same before edition 3", code: 2, prefix: afterSu, manifest: `- user: [{keyed: {locked: true}}]`},
 		{
 			name: "a password without a date", code: 2, before: "useradd -p '" + hashOne + "' undated; chage -d -1 undated",
 			manifest: `- user: [{undated: {password_max_days: 30, password_inactive_days: 5}}]`, shows: []string{"unknown → today"},

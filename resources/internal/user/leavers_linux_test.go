@@ -18,7 +18,7 @@ func (m box) testLeavers(t *testing.T) {
 	)
 	apply := func(resources string, code int, texts ...string) {
 		t.Helper()
-		m.Write(t, "leavers.yaml", "edition: 3\nname: leavers\nprune: true\nresources:\n- file: [{/srv/motd: {content: x}}]\n"+resources)
+		m.Write(t, "leavers.yaml", "name: leavers\nprune: true\nresources:\n- file: [{/srv/motd: {content: x}}]\n"+resources)
 		m.settle(t, "settle apply"+flags, code, texts...)
 	}
 	// An account that stays is closed by a saved plan only if that has shown it.
@@ -53,7 +53,7 @@ func (m box) testLeavers(t *testing.T) {
 	// So does a fact that fails only in the apply.
 	for _, leaver := range []string{"", "- user: [{lea: {when: false}}]\n"} {
 		apply(lea, 0)
-		m.Write(t, "leavers.yaml", "edition: 3\nname: leavers\nprune: true\nfacts: {v: {command: 'false', require: exec#e}}\nresources:\n"+
+		m.Write(t, "leavers.yaml", "name: leavers\nprune: true\nfacts: {v: {command: 'false', require: exec#e}}\nresources:\n"+
 			"- exec: [{e: {command: 'true', undo: skip}}]\n- file: [{/srv/motd: {content: '${host.v}'}}]\n"+leaver)
 		m.settle(t, save, 0, "would remove", "!(login)")
 		m.settle(t, follow, 1, "expired, because its removal waits for a fact")
@@ -85,7 +85,7 @@ func (m box) testLeavers(t *testing.T) {
 	apply("- user: [{lea: {groups: [adm]}}]\n"+rule("a b"), 1)
 	m.settle(t, expiry+"; id -nG lea", 0, "<30000>", "sudo")
 	apply(lea, 0)
-	m.Write(t, "leavers.yaml", "edition: 3\nname: leavers\nprune: {max: 0}\nfacts: {v: {command: 'false'}}\nresources:\n- file: [{/srv/motd: {content: '${host.v}'}}]\n")
+	m.Write(t, "leavers.yaml", "name: leavers\nprune: {max: 0}\nfacts: {v: {command: 'false'}}\nresources:\n- file: [{/srv/motd: {content: '${host.v}'}}]\n")
 	m.settle(t, "settle apply"+flags, 1, "stays open", "max: 0")
 	m.settle(t, expiry, 0, "<30000>")
 
@@ -138,8 +138,6 @@ func (m box) testLeavers(t *testing.T) {
 	m.Shell(t, "sed -i /ole/d /share/leavers.yaml; echo AllowGroups staff >/etc/ssh/sshd_config.d/ole.conf")
 	m.settle(t, "SUDO_USER=ole settle plan"+flags, 0, "ole out of sudo", "ole out of staff")
 	m.Shell(t, "rm /etc/ssh/sshd_config.d/ole.conf")
-	m.settle(t, "sed -i 's/edition: 3/edition: 2/' /share/leavers.yaml; settle apply"+flags, 0, "only edition 3 prunes that")
-	m.settle(t, "id -nG ole; cat /home/ole/.ssh/authorized_keys", 0, "sudo", "b@test")
 	apply("- line: [{key: {path: /home/ole/.ssh/authorized_keys, line: '"+keyB+"'}}]\n", 0, "line#key has taken over", "user#ole (in sudo)")
 	m.settle(t, "cat /home/ole/.ssh/authorized_keys", 0, "b@test")
 	apply(failure, 1)

@@ -78,7 +78,7 @@ var undoCases = []undoCase{
 
 func (m box) writeUndo(t *testing.T, resources string) {
 	t.Helper()
-	m.Write(t, "undo.yaml", "edition: 3\nname: undo\nprune: true\nresources:\n"+resources)
+	m.Write(t, "undo.yaml", "name: undo\nprune: true\nresources:\n"+resources)
 }
 
 // testUndo needs the sudo that testServer has installed.
@@ -125,14 +125,14 @@ func (m box) testLostSudo(t *testing.T) {
 		"sed -i s/NOPASSWD:// /etc/sudoers.d/ops": "sudo asks ada for a password",
 	} {
 		m.Shell(t, grant)
-		path := m.Write(t, "grant.yaml", "edition: 2\nresources: [exec: [change: {command: '"+command+"'}]]")
+		path := m.Write(t, "grant.yaml", "undo: never\nresources: [exec: [change: {command: '"+command+"'}]]")
 		m.settle(t, applyAsAda+path, 0, reason)
 	}
 	m.Shell(t, grant+"; useradd -G ops leaver")
-	path := m.Write(t, "grant.yaml", "edition: 3\nresources: [file: [/etc/ssh/sshd_config.d/allow.conf: {content: AllowUsers adda ada@192.0.2.*}]]")
+	path := m.Write(t, "grant.yaml", "resources: [file: [/etc/ssh/sshd_config.d/allow.conf: {content: AllowUsers adda ada@192.0.2.*}]]")
 	m.settle(t, "SSH_CONNECTION='127.0.0.1 50000 127.0.0.1 22' "+applyAsAda+path, 1, "AllowUsers in sshd_config keeps ada out")
 	m.Shell(t, "test ! -e /etc/ssh/sshd_config.d/allow.conf")
-	path = m.Write(t, "grant.yaml", "edition: 3\nresources: [group: [ops: {ensure: absent}]]")
+	path = m.Write(t, "grant.yaml", "resources: [group: [ops: {ensure: absent}]]")
 	m.settle(t, applyAsAda+path, 1)
 	m.Shell(t, `test "$(getent group ops | cut -d: -f4)" = ada`)
 }

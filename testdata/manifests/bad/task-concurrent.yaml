@@ -1,4 +1,3 @@
-edition: 3
 resources:
   - exec:
       - cached: {command: make, concurrent: true, inputs: src}

@@ -1,4 +1,3 @@
-edition: 3
 resources:
   - exec:
       - build: {command: make}

@@ -1,4 +1,3 @@
-edition: 3
 vars:
   shared: {type: map, default: {FROM_VAR: x}}
 defaults:

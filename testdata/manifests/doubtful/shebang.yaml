@@ -1,4 +1,3 @@
-edition: 3
 defaults:
   exec: {provider: shell}
 resources:

@@ -1,6 +1,5 @@
 # What every machine of the fleet is to be like. Three directories on one host
 # stand in for three machines.
-edition: 3
 name: web
 vars:
   machine: {type: string, required: true}

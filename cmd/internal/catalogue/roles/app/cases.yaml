@@ -1,5 +1,4 @@
 - name: a program gets its text unchanged, and writes only where it may
-  edition: 3
   machine: true
   setup: install -d -m 777 "/srv/100% app" /srv/closed
   resources: |

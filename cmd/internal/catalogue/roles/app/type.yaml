@@ -1,4 +1,3 @@
-edition: 3
 description: |
   a program as a hardened systemd service, with its code, its user, its environment and checks
 

@@ -1,5 +1,4 @@
 - name: a version has its text unchanged, and shares a directory
-  edition: 3
   machine: true
   packages: git python3
   setup: |
@@ -27,7 +26,6 @@
   drift: rm -r /opt/settle-app/case/commits
   pruned: test -z "$(find /opt/settle-app/case -name environment)"
 - name: an artifact is unpacked without its top directory
-  edition: 3
   machine: true
   packages: python3
   setup: mkdir top; echo first >top/file; tar -czf web.tar.gz top

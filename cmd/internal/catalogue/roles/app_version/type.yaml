@@ -1,4 +1,3 @@
-edition: 3
 description: |
   the version of an application: a commit or an artifact, with its environment and command. The role app declares it for you
 

@@ -1,5 +1,4 @@
 - name: a file and a dump are restored after the role has left
-  edition: 3
   packages: restic ca-certificates openssh-client
   setup: |
     mkdir "it's 100%"

@@ -1,4 +1,3 @@
-edition: 3
 description: |
   a backup of files and databases with restic, on a timer
 

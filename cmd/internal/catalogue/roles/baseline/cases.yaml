@@ -1,5 +1,4 @@
 - name: a new account is an admin, and sshd refuses passwords despite cloud-init
-  edition: 3
   offline: true
   packages: openssh-server sudo iproute2 ufw unattended-upgrades python3-systemd fail2ban
   setup: |

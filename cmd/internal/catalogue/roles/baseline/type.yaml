@@ -1,4 +1,3 @@
-edition: 3
 description: |
   a hardened server: admins with keys and sudo, sshd without passwords, a firewall, automatic updates, fail2ban and time
 

@@ -1,5 +1,4 @@
 - name: engine
-  edition: 3
   offline: true
   packages: docker.io nftables apparmor
   # vfs works on each file system.

@@ -1,4 +1,3 @@
-edition: 3
 description: |
   the Docker engine with Compose, rotated logs, and published ports that are closed until you name them
 

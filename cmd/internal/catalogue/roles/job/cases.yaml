@@ -1,5 +1,4 @@
 - name: a job gets its text unchanged
-  edition: 3
   machine: true
   setup: install -d -o nobody "/srv/100% job"
   resources: |

@@ -1,4 +1,3 @@
-edition: 3
 description: |
   a command that a systemd timer starts on a schedule
 

@@ -1,5 +1,4 @@
 - name: a certificate without a web server, from the test authority pebble
-  edition: 3
   offline: true
   packages: certbot ufw pebble curl
   files:

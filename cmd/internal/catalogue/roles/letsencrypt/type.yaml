@@ -1,4 +1,3 @@
-edition: 3
 description: |
   a certificate of Let's Encrypt that certbot renews
 

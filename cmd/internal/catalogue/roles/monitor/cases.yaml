@@ -1,5 +1,4 @@
 - name: a monitor finds a timer that is stopped
-  edition: 3
   machine: true
   resources: |
     - monitor: [case: {to: "syslog://"}]

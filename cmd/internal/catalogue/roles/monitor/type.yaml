@@ -1,4 +1,3 @@
-edition: 3
 description: |
   a timer that runs "settle check" every five minutes, and tells a person of faults
 

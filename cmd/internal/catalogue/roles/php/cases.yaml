@@ -1,5 +1,4 @@
 - name: the code gets its user, its settings and its text unchanged
-  edition: 3
   offline: true
   packages: php-fpm libfcgi-bin
   setup: |

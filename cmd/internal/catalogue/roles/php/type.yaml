@@ -1,4 +1,3 @@
-edition: 3
 description: |
   a pool of php-fpm with a user of its own, which the role site can serve
 

@@ -1,5 +1,4 @@
 - name: the URL leads to the database, also from another address
-  edition: 3
   offline: true
   packages: postgresql ufw
   resources: |
@@ -56,7 +55,6 @@
     PGPASSWORD='a/b c:d@e%41' psql -h 127.0.0.1 -U my-notes -c "SELECT 1"
 
 - name: another host gets only the URL
-  edition: 3
   as: web1
   files:
     hosts.yaml: "hosts: [web1, db1]\n"

@@ -1,4 +1,3 @@
-edition: 3
 description: |
   a PostgreSQL server with a database, and an account of the same name that owns it
 

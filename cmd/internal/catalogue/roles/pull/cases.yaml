@@ -1,11 +1,9 @@
 - name: a tag
-  edition: 3
   packages: git openssh-client ca-certificates
   as: one
   files:
     hosts.yaml: "groups: {web: [one]}"
     "it's $a %n/site.yaml": |
-      edition: 3
       name: pulled
       hosts: hosts.yaml
       resources:

@@ -1,4 +1,3 @@
-edition: 3
 description: |
   a timer that fetches the project from git, and applies it as this host
 

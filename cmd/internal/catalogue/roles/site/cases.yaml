@@ -1,5 +1,4 @@
 - name: static files with a long domain
-  edition: 3
   offline: true
   packages: nginx ufw curl
   setup: |

@@ -1,4 +1,3 @@
-edition: 3
 description: |
   a domain that nginx serves over HTTPS, from an application, from static files or PHP, or as a redirect
 

@@ -1,5 +1,4 @@
 - name: a group
-  edition: 3
   offline: true
   packages: wireguard-tools wireguard-go ufw
   as: one

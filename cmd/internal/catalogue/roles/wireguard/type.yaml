@@ -1,4 +1,3 @@
-edition: 3
 description: |
   a private network in which each host of a group has a WireGuard tunnel to each other one; the name is that of the interface
 

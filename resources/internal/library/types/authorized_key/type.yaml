@@ -1,4 +1,3 @@
-edition: 3
 description: |
   ssh keys that may log in as a user, beside the other keys of the account
 

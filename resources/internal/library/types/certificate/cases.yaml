@@ -43,7 +43,6 @@
   verify: "! runuser -u keyholder -- cat private/a.key"
   then:
     - do: |
-        sed -i '1i edition: 3' settle.yaml
         settle plan | grep -i '^warning.*keyholder'
         usermod -aG daemon keyholder
       stable: true

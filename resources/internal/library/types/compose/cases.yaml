@@ -50,7 +50,7 @@
     - do: /usr/local/sbin/docker-compose -p wiki --project-directory /srv/it*wiki up --detach debug; docker pause wiki-web-1
       shows: [wiki-web-1 is paused]
     - do: |
-        docker rm wiki-debug-1; sed -i 's/\[wiki:/[docs:/; 1i edition: 3' settle.yaml
+        docker rm wiki-debug-1; sed -i 's/\[wiki:/[docs:/' settle.yaml
       refused: the project wiki has the data
     - {do: "sed -i 's/\\[docs:/[wiki:/' settle.yaml", stable: true}
   pruned: test -z "$(docker ps -aq)" && docker volume ls | grep wiki_data
@@ -60,7 +60,6 @@
   shares: offline
   program: docker-compose
   packages: docker.io docker-registry iptables busybox-static
-  edition: 3
   files:
     registry.yml: |
       version: 0.1

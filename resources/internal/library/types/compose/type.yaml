@@ -28,7 +28,7 @@ vars:
     description: |
       start the project on new volumes although a project of another name has its directory, or all of its services
 
-      Without it, settle refuses that, because the data would stay with the other project. For a directory, editions 1 and 2 give only a note.
+      Without it, settle refuses that, because the data would stay with the other project.
 check:
   - {that: 'var.name matches "^[a-z0-9][a-z0-9_-]*$"', message: "the name of a project has lower-case letters, digits, - and _"}
   - {that: 'var.ensure == "absent" || var.directory != nil || var.services != nil && var.files == nil', message: "directory is missing"}

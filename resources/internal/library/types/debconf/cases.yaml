@@ -47,9 +47,7 @@
       shows: [dpkg-reconfigure -f noninteractive asker]
       verify: dpkg-reconfigure -f noninteractive asker; test "$(sed -n 1p /etc/asker)" = two
     - do: |
-        echo "resources: [debconf: [asker/title: {value: 'two\\\\nlines'}]]" >old.yaml
-        settle plan --no-state --strict --detailed-exitcode old.yaml | grep 'as a line break'
-        { echo 'edition: 3'; cat old.yaml; } >settle.yaml
+        echo "resources: [debconf: [asker/title: {value: 'two\\\\nlines'}]]" >settle.yaml
       refused: as a line break
     - {resources: "- debconf: [asker/password: {value: open}]", refused: give password instead of value}
     - {resources: "- debconf: [other/wanted: {value: false, kind: boolean}]", do: settle apply --prune, stable: true, verify: debconf-show other | grep false}

@@ -4,7 +4,6 @@
   offline: true
   shares: firewalld
   packages: firewalld openssh-server
-  edition: 3
   setup: |
     systemctl start dbus ssh; systemctl disable --now firewalld
     rm -f /etc/firewalld/zones/*
@@ -30,7 +29,6 @@
   offline: true
   shares: firewalld
   packages: firewalld openssh-server
-  edition: 3
   by_hand: systemctl start dbus ssh; systemctl enable --now firewalld; firewall-cmd --set-default-zone=public
   resources: "- firewalld: [firewall: {default_zone: public}]"
   verify: systemctl is-active firewalld
@@ -46,7 +44,7 @@
         firewall-cmd --zone=work --add-interface=uplink; firewall-cmd --add-port=2200/tcp
         settle apply --undo auto --again bare.yaml | tr -s ' \n' ' ' | grep 'closes: .* in the zone work.*check:settle/port passes again'
         firewall-cmd --zone=trusted --add-source=10.9.0.5
-        sed '1i edition: 3\nresources:' bare.yaml >timer.yaml
+        sed '1i resources:' bare.yaml >timer.yaml
         settle apply timer.yaml | tr -s ' \n' ' ' | grep 'closes for 0.0.0.0/0: .*passes again'
         SSH_CONNECTION='192.0.2.1 5000 192.0.2.2 22' settle apply --undo auto --again bare.yaml | tr -s ' \n' ' ' | grep 'closes for 192.0.2.1: .*passes again'
         firewall-cmd --zone=work --remove-interface=uplink; ip link delete uplink; firewall-cmd --reload

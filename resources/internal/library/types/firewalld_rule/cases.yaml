@@ -2,7 +2,6 @@
   offline: true
   shares: firewalld
   packages: firewalld openssh-server
-  edition: 3
   setup: |
     rm -f /etc/firewalld/zones/* /etc/firewalld/services/*; sed -i s/^DefaultZone=.*/DefaultZone=public/ /etc/firewalld/firewalld.conf
     systemctl start dbus ssh; systemctl restart firewalld
@@ -39,7 +38,6 @@
   offline: true
   shares: firewalld
   packages: firewalld openssh-server
-  edition: 3
   by_hand: |
     systemctl stop firewalld
     echo '<zone><service name="ssh"/><port port="8000-9000" protocol="tcp"/><source address="192.0.2.7"/>

@@ -19,7 +19,7 @@
       verify: grep -x 3 it*/version && grep -x 3 deep/tip/version
       undone: grep -x 1 it*/version && grep -x 2 deep/tip/version && git -C deep/tip symbolic-ref HEAD
     - do: | # a push during a run is no failure of that run
-        sed 's/^resources:/edition: 3\n&/' settle.yaml >pushed.yaml
+        cp settle.yaml pushed.yaml
         echo '- exec: [push: {command: sh commit origin 3b}]' >>pushed.yaml; settle apply pushed.yaml
       verify: grep -x 3 it*/version && grep -x 3b deep/tip/version
     - do: "sed -i 's/depth: 1/update: false/' settle.yaml; mv origin moved" # neither has to ask
@@ -80,12 +80,12 @@
       verify: grep -rq only-edit state
     - do: "sed -i 's/v2, force: true/abcdef0123/' settle.yaml"
       refused: has no commit abcdef0123
-    - do: "sed -i 's/ref: abcdef0123/ensure: absent/; 1i edition: 3' settle.yaml; echo only-data >app/other.ini"
+    - do: "sed -i 's/ref: abcdef0123/ensure: absent/' settle.yaml; echo only-data >app/other.ini"
       refused: has other.ini, which git does not track
       verify: test -e app/other.ini
     - {do: mv app/other.ini .; git -C app worktree add -q --detach ../second, refused: of other worktrees, verify: git -C second status}
     - {do: mv other.ini app; git -C app worktree remove ../second; sh commit app hotfix mine, refused: has local commits under a tag, verify: test -e app/other.ini}
-    - do: sed -i 1d settle.yaml; git -C app update-index --skip-worktree version; echo only-version >app/version
+    - do: "sed -i 's/ensure: absent/&, force: true/' settle.yaml; git -C app update-index --skip-worktree version; echo only-version >app/version"
       shows: [app/other.ini]
       verify: test ! -e app
     - do: settle restore last
@@ -141,8 +141,7 @@
     - git: [/srv/deploy/app: {url: "ssh://root@127.0.0.1:2222@DIR@/origin", ref: main, user: deploy, key_file: "@DIR@/the key", host_key: ssh-ed25519 AAAAx}]
   verify: grep -x lib /srv/deploy/app/lib/version
   then:
-    - {do: find /srv/deploy/app/lib -mindepth 1 -delete, stable: true, verify: test ! -e /srv/deploy/app/lib/version}
-    - {do: "sed -i '1i edition: 3' settle.yaml", shows: ["submodules are missing: lib"], verify: grep -x lib /srv/deploy/app/lib/version}
+    - {do: find /srv/deploy/app/lib -mindepth 1 -delete, shows: ["submodules are missing: lib"], verify: grep -x lib /srv/deploy/app/lib/version}
     - do: |
         echo only-copy >/srv/deploy/app/lib/site.ini; echo example >lib/site.ini; git -C lib add .; sh commit lib 2
         git -C origin/lib pull -q; git -C origin add lib; sh commit origin 2; sed -i 's/ref: main/&, force: true/' settle.yaml

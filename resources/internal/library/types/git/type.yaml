@@ -26,7 +26,7 @@ vars:
   force:
     default: false
     compare: false
-    description: discard local changes and commits, and untracked files that a commit or a removal would destroy. settle backs up the files. Without force they stop an update and a removal; ignored files, other worktrees, and commits that only a tag or a submodule holds stop a removal from edition 3 on
+    description: discard local changes and commits, and untracked files that a commit or a removal would destroy. settle backs up the files. Without force they stop an update and a removal; ignored files, other worktrees, and commits that only a tag or a submodule holds stop a removal
   update:
     default: true
     compare: false
@@ -38,7 +38,7 @@ vars:
   submodules:
     type: bool
     compare: false
-    description: false leaves the submodules alone. Otherwise they follow the commit. With true, or in edition 3, missing submodules are also fetched while the commit is right
+    description: false leaves the submodules alone. Otherwise they follow the commit, and missing submodules are also fetched while the commit is right
   username:
     default: git
     compare: false

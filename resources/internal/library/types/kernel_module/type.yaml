@@ -1,5 +1,4 @@
 description: a module of the kernel that is loaded now and at boot, or blocked. Kernel settings come after it
-edition: 3
 example: |
   - br_netfilter: {}
   - nf_conntrack: {options: hashsize=65536}

@@ -1,4 +1,3 @@
-edition: 3
 description: |
   the public keys by which ssh recognises a server, in known_hosts
 

@@ -41,7 +41,6 @@
 - name: mounts that were made by hand
   machine: true
   shares: settings
-  edition: 3
   by_hand: |
     mkdir -p /srv/hand/cache /srv/disk
     echo 'tmpfs /srv/hand/cache/ tmpfs defaults,mode=0777,noatime,size=1m' >>/etc/fstab
@@ -53,18 +52,18 @@
   then:
     - do: |
         refuses() {
-          echo "{edition: $1, resources: [mount: [$2]]}" >wrong.yaml
+          echo "{resources: [mount: [$1]]}" >wrong.yaml
           settle apply --no-state wrong.yaml >output 2>&1 && exit 1
-          tr -s ' \n' ' ' <output | grep "$3"; ! grep dmesg output && ! grep /srv/disk /etc/fstab
+          tr -s ' \n' ' ' <output | grep "$2"; ! grep dmesg output && ! grep /srv/disk /etc/fstab
         }
-        refuses 2 '/srv/disk: {source: /dev/disk9, fstype: ext4}' 'of type tmpfs, not ext4'
-        refuses 2 '/srv/disk: {source: /dev/disk9}' 'mount: /srv/disk: .*/dev/disk9'
-        refuses 2 '/srv/disk2: {source: tmpfs, fstype: tmpfs, options: sise=1m, mounted: false}' 'would stop the next boot'
-        refuses 3 '/srv/disk2: {source: /srv/none, options: bind, mounted: false}' '/srv/none does not exist'
+        refuses '/srv/disk: {source: /dev/disk9, fstype: ext4}' 'of type tmpfs, not ext4'
+        refuses '/srv/disk: {source: /dev/disk9}' 'mount: /srv/disk: .*/dev/disk9'
+        refuses '/srv/disk2: {source: tmpfs, fstype: tmpfs, options: sise=1m, mounted: false}' 'would stop the next boot'
+        refuses '/srv/disk2: {source: /srv/none, options: bind, mounted: false}' '/srv/none does not exist'
         umount /srv/disk
       stable: true
     - do: |
-        says() { echo "{edition: 3, resources: [mount: [$1]]}" >other.yaml; settle plan --no-state other.yaml 2>&1 | tr -s ' \n' ' ' | grep "$2"; }
+        says() { echo "{resources: [mount: [$1]]}" >other.yaml; settle plan --no-state other.yaml 2>&1 | tr -s ' \n' ' ' | grep "$2"; }
         says '/srv/disk: {source: /srv/hand, options: "bind, ro"}' 'ignores the option " ro"'
         says '/: {ensure: absent}' 'cannot be unmounted'
         touch /srv/disk/swap; ln -s swap /srv/disk/link; cp /etc/fstab fstab
@@ -99,17 +98,16 @@
       stable: true
       verify: grep ' /srv/hand ' /etc/fstab && ! grep ' /srv/hand/cache' /etc/fstab
     - do: | # the source of a bind mount stays
-        echo '{edition: 3, resources: [mount: [/srv/hand: {ensure: absent}]]}' >other.yaml
+        echo '{resources: [mount: [/srv/hand: {ensure: absent}]]}' >other.yaml
         settle apply --no-state other.yaml >output 2>&1 && exit 1
         tr -s ' \n' ' ' <output | grep 'because /etc/fstab mounts /srv/hand/www at /srv/view'
-        echo '{edition: 3, resources: [mount: [/srv/view: {source: /srv/hand/www, options: bind}], file: [/srv/hand/www: {ensure: absent}]]}' >other.yaml
+        echo '{resources: [mount: [/srv/view: {source: /srv/hand/www, options: bind}], file: [/srv/hand/www: {ensure: absent}]]}' >other.yaml
         settle validate other.yaml >output 2>&1 && exit 1
         grep 'without which mount#/srv/view fails' output
-        sed -i 's/edition: 3/edition: 2/' other.yaml; settle validate --strict other.yaml 2>&1 | grep '^note: .*without which'
-        echo '{edition: 3, resources: [file: [/srv/hand/www: {ensure: absent, force: true}]]}' >other.yaml
+        echo '{resources: [file: [/srv/hand/www: {ensure: absent, force: true}]]}' >other.yaml
         settle plan --no-state other.yaml 2>&1 | tr -s ' \n' ' ' | grep 'mounts /srv/hand/www at /srv/view, so the next boot stops'
         useradd -M -d /srv/hand/www viewer; chown viewer /srv/hand/www
-        echo '{edition: 3, resources: [mount: [/srv/view: {source: /srv/hand/www, options: bind}], user: [viewer: {ensure: absent, remove_home: true}]]}' >other.yaml
+        echo '{resources: [mount: [/srv/view: {source: /srv/hand/www, options: bind}], user: [viewer: {ensure: absent, remove_home: true}]]}' >other.yaml
         settle plan --no-state other.yaml 2>&1 | tr -s ' \n' ' ' | grep 'refusing to remove /srv/hand/www'
         sed -i 's/options: bind/&, ensure: absent/; s,remove_home: true,&\, require: "mount#/srv/view",' other.yaml; settle plan --no-state other.yaml
         userdel viewer; mv /srv/hand/www /srv/hand/gone

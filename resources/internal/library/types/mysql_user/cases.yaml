@@ -80,8 +80,6 @@
       refused: does not understand GRANT SELCT
     - resources: |
         - mysql_user: [app: {grants: [select on stats.vists]}]
-      do: |
-        settle plan | grep 'note: .* there is no table'; sed -i '1i edition: 3' settle.yaml
       refused: there is no table `stats`.`vists`
     - resources: |
         - mysql_user: [open: {}]

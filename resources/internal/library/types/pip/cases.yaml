@@ -69,7 +69,7 @@
   by_hand: /usr/bin/python3 -m venv /srv/by-hand; /srv/by-hand/bin/pip install -q --no-index -f wheels three
   verify: test ! -e /srv/by-hand/settle-installed.txt && test -z "$(find ~/.cache/settle -name 'pip-*' -newer limits.txt)"
   then:
-    - do: "sed -i 's/packages:/ensure: absent, &/; 1i edition: 3' settle.yaml"
+    - do: "sed -i 's/packages:/ensure: absent, &/' settle.yaml"
       verify: /srv/by-hand/bin/python -c 'import pip' && ! /srv/by-hand/bin/python -c 'import three'
     - do: | # an environment in a project's directory, whose interpreter is gone
         cd /srv/by-hand; echo only-script >bin/deploy; echo only-rule >.gitignore; rm bin/python*

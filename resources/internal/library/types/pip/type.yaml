@@ -2,7 +2,7 @@ description: |
   packages of Python in a virtual environment, or in the system's interpreter
 
   pip runs when a requirement or a dependency is not satisfied, when a package is not from the declared URL or differs from its
-  directory, and on a refresh. ensure: absent removes the environment. With system, and from edition 3 on with packages or
+  directory, and on a refresh. ensure: absent removes the environment. With system, packages or
   requirements, it removes only these packages. The file settle-installed.txt in the environment saves asking pip in each run.
   settle writes it only when pip runs, so refresh an environment that was made by hand once, with apply --refresh.
 example: |

@@ -2,7 +2,6 @@
 - name: SELinux is switched on
   offline: true
   shares: selinux
-  edition: 3
   setup: |
     mkdir -p /etc/selinux/some/policy; echo policy >/etc/selinux/some/policy/policy.33
     printf '# SELINUX=enforcing\nSELINUX=Disabled\nSELINUXTYPE=some\n' >/etc/selinux/config
@@ -24,7 +23,6 @@
 - name: SELinux was switched off by hand
   offline: true
   shares: selinux
-  edition: 3
   by_hand: mkdir -p /etc/selinux; echo SELINUX=disabled >/etc/selinux/config
   resources: "- selinux: [disabled: {}]"
 

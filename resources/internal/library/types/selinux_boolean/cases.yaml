@@ -3,7 +3,6 @@
   offline: true
   shares: selinux
   packages: policycoreutils-python-utils
-  edition: 3
   files: &policy
     policy.cil: |
       (mls true) (sensitivity s0) (sensitivityorder (s0)) (category c0) (categoryorder (c0)) (sensitivitycategory s0 (c0))
@@ -31,7 +30,6 @@
   offline: true
   shares: selinux
   packages: policycoreutils-python-utils
-  edition: 3
   files: *policy
   setup: *install
   by_hand: setsebool -P web_connects on

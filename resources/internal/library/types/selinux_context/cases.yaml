@@ -3,7 +3,6 @@
   offline: true
   shares: selinux
   packages: policycoreutils-python-utils
-  edition: 3
   files: &policy
     policy.cil: |
       (mls true) (sensitivity s0) (sensitivityorder (s0)) (category c0) (categoryorder (c0)) (sensitivitycategory s0 (c0))
@@ -35,7 +34,6 @@
   offline: true
   shares: selinux
   packages: policycoreutils-python-utils
-  edition: 3
   files: *policy
   setup: *install
   by_hand: semanage fcontext -a -f d -t web_t /srv/site

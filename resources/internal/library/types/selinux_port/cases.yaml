@@ -3,7 +3,6 @@
   offline: true
   shares: selinux
   packages: policycoreutils-python-utils openssh-server
-  edition: 3
   files: &policy
     policy.cil: |
       (mls true) (sensitivity s0) (sensitivityorder (s0)) (category c0) (categoryorder (c0)) (sensitivitycategory s0 (c0))
@@ -34,7 +33,6 @@
   offline: true
   shares: selinux
   packages: policycoreutils-python-utils openssh-server
-  edition: 3
   files: *policy
   setup: *install
   by_hand: semanage port -a -t ssh_port_t -p udp 2222

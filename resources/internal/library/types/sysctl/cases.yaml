@@ -44,7 +44,6 @@
 - name: settings that were made by hand, patterns, and what a boot undoes
   offline: true
   shares: offline
-  edition: 3
   by_hand: |
     printf 'net/ipv4/tcp_fastopen=1027\nnet.ipv4.ip_local_reserved_ports = 8080-8081\n' >/etc/sysctl.d/60-hand.conf
     sysctl -qp /etc/sysctl.d/60-hand.conf
@@ -64,7 +63,7 @@
         cd /proc/sys/net/ipv4/conf; test "$(cat all/arp_ignore lo/arp_ignore default/arp_ignore | xargs)" = '1 1 2'
         grep '^# .* the kernel shows 8192 [0-9]' /etc/sysctl.d/99-settle-net.ipv4.tcp_wmem.conf
     - do: |
-        echo '{edition: 3, resources: [sysctl: [net.ipv4.conf.*.accept_redirects: {value: 0}, net.ipv4.ip_forward: {value: 0}]]}' >other.yaml
+        echo '{resources: [sysctl: [net.ipv4.conf.*.accept_redirects: {value: 0}, net.ipv4.ip_forward: {value: 0}]]}' >other.yaml
         sysctl -q net.ipv4.ip_forward=1; settle apply --no-state other.yaml
         rm /etc/sysctl.d/99-settle-*redirects.conf /etc/sysctl.d/99-settle-*forward.conf
         echo net.ipv4.tcp_keepalive_time=600 >>/etc/sysctl.conf; ln -sf ../sysctl.conf /etc/sysctl.d/99-sysctl.conf
@@ -73,7 +72,7 @@
       stable: true
     - {do: sysctl -q net.ipv4.conf.lo.arp_ignore=0, shows: [the kernel has 0 for net.ipv4.conf.lo.arp_ignore], undone: "grep -x 0 /proc/sys/net/ipv4/conf/lo/arp_ignore"}
     - do: |
-        says() { echo "{edition: 3, resources: [sysctl: [$1]]}" >other.yaml; settle plan --no-state other.yaml 2>&1 | tr -s ' \n' ' ' | grep "$2"; }
+        says() { echo "{resources: [sysctl: [$1]]}" >other.yaml; settle plan --no-state other.yaml 2>&1 | tr -s ' \n' ' ' | grep "$2"; }
         says 'net.ipv4.tcp_sack: {value: 1, file: /etc/sysctl.d/60-tuning}' 'end its name with .conf'
         echo net.ipv4.ip_forward=1 >/etc/sysctl.d/99-zz.conf
         says 'net.ipv4.conf.lo.forwarding: {value: 0}' 'an effect of net.ipv4.ip_forward'

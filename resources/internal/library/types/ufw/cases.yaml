@@ -37,7 +37,6 @@
   offline: true
   shares: offline
   packages: ufw iptables openssh-server
-  edition: 3
   by_hand: ufw --force reset; ufw allow OpenSSH; ufw --force enable
   resources: |
     - ufw: [firewall: {incoming: deny}]
@@ -52,7 +51,7 @@
         ufw allow OpenSSH; rules 'c: {port: 80, ensure: absent}' apply
       stable: true
     - do: | # a timer keeps the rule that the last logins need
-        from() { echo "{edition: 3, undo: never, prune: true, resources: [ufw_rule: [a: {port: 22, from: $1}]]}" >from.yaml; settle apply from.yaml; }
+        from() { echo "{undo: never, prune: true, resources: [ufw_rule: [a: {port: 22, from: $1}]]}" >from.yaml; settle apply from.yaml; }
         log_in() { logger -t sshd "Accepted publickey for ${2:-root} from $1 port 5000 ssh2"; journalctl --sync; }
         from 192.0.2.1; ufw delete allow OpenSSH
         log_in 10.1.1.1 nobody; from 10.1.1.1 | tr -s ' \n' ' ' | grep 'for 192.0.2.1/32, and no admin is known'

@@ -56,7 +56,6 @@
   offline: true
   shares: offline
   packages: ufw iptables
-  edition: 3
   by_hand: |
     ufw --force reset; ufw allow log WWW; ufw deny 5432/tcp; ufw deny from 10.9.0.2; ufw allow domain
     ufw route allow in on wg0 out on eth0 from 10.8.0.0/24 port 123 proto udp

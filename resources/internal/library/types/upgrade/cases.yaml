@@ -51,19 +51,17 @@
         touch -d '3 days ago' /var/cache/settle-dnf-updated
         printf 'Name: glibc\nVersion: 1\nRelease: 1\nSummary: t\nLicense: MIT\nBuildArch: noarch\n%%description\n%%files\n' >glibc.spec
         rpmbuild -bb --quiet --define "_rpmdir $PWD" glibc.spec; rpm -i noarch/glibc-*
-        printf 'edition: 3\nresources: [upgrade: [security: {provider: dnf}], exec: [touch rebooted: {when: output.upgrade.security.needs_reboot}]]' >last.yaml
+        printf 'resources: [upgrade: [security: {provider: dnf}], exec: [touch rebooted: {when: output.upgrade.security.needs_reboot}]]' >last.yaml
         settle apply --strict last.yaml >out; rm rebooted; grep 'a reboot is needed for glibc' out
         grep 'no repository has advisories' out; grep 'last succeeded 3 days ago' out
         rpm -e glibc; rm /etc/yum.repos.d/gone.repo; rpm -U --oldpackage /srv/rpms/noarch/plain-1-1.*
       shows: [plain 1-1 -> 3-1]
 
 - name: apt
-  edition: 3
   machine: true
   shares: upgrade
   files:
     reboot.yaml: |
-      edition: 3
       resources:
         - exec: [reboot: {command: touch rebooted, when: output.upgrade.security.needs_reboot}]
         - upgrade: [security: {}]
