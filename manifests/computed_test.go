@@ -52,7 +52,7 @@ func TestExpressionsCompute(t *testing.T) {
 		`${replace(var.db.host, ".", "_")}`:                     "db_example_org",
 		`$${join(var.sites, " ")} $${var.tls ? 1 : 2}`:          `${join(var.sites, " ")} ${var.tls ? 1 : 2}`,
 		`${HOME} ${foo(bar)} ${max(1, 2)} $${len(x)}`:           "${HOME} ${foo(bar)} ${max(1, 2)} $${len(x)}",
-		`${upper("${var.my-name}")} ${format(var.other)}`:       `${upper("shop")} ${format(var.other)}`,
+		`${2 * host.cpus} ${-var.workers}`:                      "8 -4",
 		`${string(host.memory_mb * 1048576 / 4) + "B"}`:         "134217728B",
 		`${string(var.loud)} ${var.my-name + "://"}`:            "True shop://",
 		`${var.loud} ${var.loud ? 1 : 2} ${upper(var.loud)}`:    "True 1 TRUE",
@@ -76,24 +76,18 @@ func TestExpressionsCompute(t *testing.T) {
 	}
 }
 
-func TestCodeOfOtherLanguagesStaysWithANote(t *testing.T) {
+func TestCodeOfOtherLanguagesIsRefusedWithItsEscape(t *testing.T) {
 	t.Parallel()
 	for text, want := range map[string]string{
-		`${join(var.sitez, " ")}`:      `no variable "sitez" is declared; did you mean "sites"?`,
-		`${join(var.glue, var.sites)}`: `no variable "glue" is declared`,
-		`${upper(each.key)}`:           "there is no for_each",
-		`${upper(env.CI)}`:             "it names no variable, fact or item",
-		`${uppr(var.my-name)}`:         `"uppr" is not a function; did you mean "upper"?`,
-		`${-var.workers}`:              "it does not begin with a path or a function",
-		`${upper(host.hostnme)}`:       `no fact is called "hostnme"; did you mean "hostname"?`,
-		`${2 * host.cpus}`:             "it does not begin with a path or a function",
+		`${join(var.sitez, " ")}`:      "var.sitez is not defined; did you mean var.sites? Write $${ to keep the text",
+		`${join(var.glue, var.sites)}`: "var.glue is not defined; declare it under vars; write $${ to keep the text",
+		`${upper(each.key)}`:           "each is only available with for_each; write $${ to keep the text",
+		`${uppr(var.my-name)}`:         `did you mean "upper"? Write $${ to keep the text`,
+		`${upper(host.hostnme)}`:       "did you mean host.hostname? Write $${ to keep the text",
+		`${urlencode(${var.my-name})}`: `has another "${" in it`,
 	} {
-		m, problems, warnings := loadContent(text, "")
-		switch {
-		case m == nil || m.Resources[0].Description != text:
-			t.Errorf("%s does not stay: %v", text, problems)
-		case len(warnings) != 1 || !warnings[0].Note || !strings.Contains(warnings.Error(), want):
-			t.Errorf("%s: got %v, want a note with %q", text, warnings, want)
+		if _, problems, _ := loadContent(text, ""); len(problems) != 1 || !strings.Contains(problems.Error(), want) {
+			t.Errorf("%s: got %v, want %q", text, problems, want)
 		}
 	}
 }
