@@ -17,7 +17,7 @@ func (q *Query) listKey() string {
 	return q.ID
 }
 
-// recordKey returns the key under which Found.Record is stored. settle 0.9 drops such entries.
+// recordKey returns the key under which Found.Record is stored.
 func (q *Query) recordKey() string { return q.listKey() + "\x00record" }
 
 // noun returns what errors call a file of q.

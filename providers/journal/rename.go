@@ -73,11 +73,7 @@ func (s Store) GiveUp(identity string) error {
 	if name := s.ReadNewName(); name != "" && name != identity || s.HasState() {
 		return nil
 	}
-	err := s.markRenamed(identity)
-	if err == nil {
-		s.leavePause(identity)
-	}
-	return err
+	return s.markRenamed(identity)
 }
 
 func (s Store) markRenamed(identity string) error {
@@ -110,7 +106,7 @@ func (j *Journal) Rename(identity string) error {
 	if err := to.makeRoom(from); err != nil {
 		return to.explain("rename state", to.Path(), err)
 	}
-	if err := j.moveTo(to.Path(), identity); err != nil {
+	if err := j.moveTo(to.Path()); err != nil {
 		return err
 	}
 	j.store = to
@@ -120,7 +116,7 @@ func (j *Journal) Rename(identity string) error {
 // makeRoom deletes the files of a store that has no state, such as refused runs, so that coming can take its name. An
 // existing pause is moved to coming.
 func (s Store) makeRoom(coming Store) error {
-	if s.ReadNewName() == "" { // otherwise the pause was written by leavePause
+	if s.ReadNewName() == "" { // settle 0.6 to 0.11 left a pause under each previous name
 		if err := os.Rename(s.pauseFile(false), coming.pauseFile(false)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return err
 		}
@@ -139,11 +135,11 @@ func (j *Journal) Retire(identity, run string) error {
 	if err := j.store.markRenamed(identity); err != nil {
 		return err
 	}
-	return j.moveTo(j.store.markerFile()+"."+run, identity)
+	return j.moveTo(j.store.markerFile() + "." + run)
 }
 
 // moveTo moves the state directory of a renamed manifest to path.
-func (j *Journal) moveTo(path, identity string) error {
+func (j *Journal) moveTo(path string) error {
 	s := j.store
 	err := os.Rename(s.Path(), path)
 	if errors.Is(err, syscall.EXDEV) {
@@ -155,13 +151,5 @@ func (j *Journal) moveTo(path, identity string) error {
 	if err != nil {
 		return s.explain("rename state", s.Path(), err)
 	}
-	s.leavePause(identity)
 	return nil
-}
-
-// leavePause pauses the old name to stop settle 0.5, which does not read rename markers.
-func (s Store) leavePause(identity string) {
-	if pause, _ := s.readPause(false); pause == nil && makeDir(s.Path()) == nil {
-		_ = s.pause(Pause{By: "settle", Reason: "the manifest has been renamed to " + identity, Since: time.Now()}, false) // newer releases only need the marker
-	}
 }

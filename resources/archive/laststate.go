@@ -24,8 +24,7 @@ type lastState struct {
 // nothing takes the place of an empty field.
 const nothing = "-"
 
-// String returns five fields. Version 0.1 reads no other number, and would unpack again after a
-// downgrade. So the query and the entries follow the file's version, where they cost it one checksum.
+// String returns five fields. The fourth has the file's version, the query and the entries, separated by slashes.
 func (l lastState) String() string {
 	address, query, hasQuery := strings.Cut(l.source, "?")
 	version := l.version

@@ -50,10 +50,6 @@ func (w web) isolateBuild(t *testing.T) {
 	w.expect(t, apply, 0, "!"+kept)
 	declare("fourth", "")
 	w.expect(t, apply, 0, kept, "build saw third,.")
-
-	// The role of 0.6 refuses any other key there.
-	w.expect(t, `python3 -c 'import json, sys; print(*json.load(sys.stdin)["settings"])' </opt/settle-app/built/version/settings.json`, 0,
-		"command cwd environment port build migrate shared\n")
 }
 
 func (w web) sharePaths(t *testing.T) {

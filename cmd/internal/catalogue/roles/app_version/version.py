@@ -12,8 +12,6 @@ import artifact
 from common import BASE, IS_UNDOING, Failure, read_property
 from remote import is_commit_id, resolve
 
-# The role of settle 0.6 refuses a settings.json with these keys under "settings", so they are stored beside it.
-LATER_SETTINGS = ("build_environment", "shared_files")
 # The role backup touches this file when it has loaded a database, whose schema may be older.
 RESTORED = Path("/var/lib/settle-restore/loaded")
 
@@ -97,9 +95,7 @@ class Version:
         return not self.is_built() or self.needs_migration()
 
     def format_json(self) -> str:
-        stored = asdict(self)
-        stored["later_settings"] = {name: stored["settings"].pop(name) for name in LATER_SETTINGS}
-        return json.dumps(stored)
+        return json.dumps(asdict(self))
 
 
 def digest(*texts: str) -> str:
@@ -116,6 +112,7 @@ def read_running() -> Version | None:
         stored = json.loads((BASE / "version/settings.json").read_text())
     except FileNotFoundError:
         return None
+    # The roles of settle 0.7 to 0.11 stored two settings under "later_settings".
     settings = Settings(**stored["settings"], **stored.get("later_settings", {}))
     return Version(settings, stored["commit"], stored["fixed_by"], stored["system"],
                    stored.get("artifact", ""), stored.get("strip", 0), stored.get("is_whole", False))
