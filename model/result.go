@@ -92,10 +92,8 @@ func (r *Result) Blocks() bool {
 
 // Change identifies the change that Check has decided on. A saved plan is bound to it.
 type Change struct {
-	DiffSum   string      // SHA-256 of Decision.Diff in hex, "" without a diff
-	FormerSum string      // the same of Decision.FormerDiff
-	PlainDiff string      // the original diff, if Result.Diff was changed for display
-	InputSum  string      // as in Decision
-	Shared    *SharedWork // as in Decision
-	Optional  bool        // as in Decision
+	DiffSum  string      // SHA-256 of Decision.Diff in hex, "" without a diff
+	InputSum string      // as in Decision
+	Shared   *SharedWork // as in Decision
+	Optional bool        // as in Decision
 }

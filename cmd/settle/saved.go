@@ -43,7 +43,7 @@ func (c *applyCommand) runSaved(a *app, j *job) []exit.Ending {
 // followLocalPlan decodes a saved plan for a single machine, restricts j to that plan, and returns the manifest paths to
 // apply.
 func (c *applyCommand) followLocalPlan(j *job, text []byte) ([]string, *exit.Refusal) {
-	saved, refused := state.DecodePlan(c.Plan, text, version)
+	saved, refused := state.DecodePlan(c.Plan, text)
 	switch {
 	case refused != nil:
 		return c.Manifests, refused
@@ -58,6 +58,9 @@ func (c *applyCommand) followLocalPlan(j *job, text []byte) ([]string, *exit.Ref
 }
 
 func (c *applyCommand) runSavedOnHosts(a *app, j *job) []exit.Ending {
+	if refused := state.CheckPlanVersion(c.Plan, j.hostsPlan.Version); refused != nil {
+		return a.printRefusal(refused)
+	}
 	paths := c.Manifests
 	if len(paths) == 0 {
 		paths = []string{j.hostsPlan.Manifest}

@@ -104,7 +104,6 @@ func compareChange(planned model.SavedDecision, o *model.Result, sum model.Keyed
 			return err.Error()
 		}
 	case o.Change.Shared != nil && !o.Change.Shared.AlwaysKnown: // the plan said that it could not know the steps
-	case o.Change.FormerSum != "" && planned.ShowedDiff(o.Change.FormerSum, sum):
 	case planned.Status != model.MayRun && !planned.ShowedDiff(o.Change.DiffSum, sum):
 		return anotherChange + o.Reason
 	}

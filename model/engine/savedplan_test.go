@@ -51,7 +51,6 @@ func TestSavedPlanAllowsOnlyTheChangeThatItShowed(t *testing.T) {
 			model.NotReached, otherChange + "differs",
 		},
 		{"details that only the report shows are not compared", diff("+a"), decision{Act: true, Diff: "+a", ShownDiff: "+a (3 MB)"}, model.Changed, ""},
-		{"the diff of an earlier release is accepted", diff("+key"), decision{Act: true, Diff: "+***", FormerDiff: "+key"}, model.Changed, ""},
 		{"the same inputs are accepted", decision{Act: true, InputSum: "1"}, decision{Act: true, InputSum: "1"}, model.Changed, ""},
 		{
 			"changed inputs are refused",

@@ -41,7 +41,7 @@ func (l FailureLimit) String() string {
 	return strconv.Itoa(l.count)
 }
 
-// MarshalJSON encodes a percentage as a string, and a count as a number, like the saved plans of earlier releases.
+// MarshalJSON encodes a percentage as a string, and a count as a number.
 func (l FailureLimit) MarshalJSON() ([]byte, error) {
 	if l.isPercent {
 		return json.Marshal(l.String())

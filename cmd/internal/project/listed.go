@@ -6,14 +6,13 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// makeRedactors sets l.Redactor and l.UnlistedRedactor, and returns the warnings about secrets that cannot be hidden. A
+// setRedactor sets l.Redactor, and returns the warnings about secrets that cannot be hidden. A
 // warning that only m.ListedValues cause becomes a note, because such a manifest passed --strict before settle 0.11.
-func (l *Loaded) makeRedactors(m *model.Manifest, environ []string) []model.Problem {
+func (l *Loaded) setRedactor(m *model.Manifest, environ []string) []model.Problem {
 	unlisted := slices.DeleteFunc(slices.Clone(m.SecretValues), func(value string) bool {
 		return slices.Contains(m.ListedValues, value)
 	})
 	warnings := l.makeRedactor(m, unlisted, environ)
-	l.UnlistedRedactor = l.Redactor
 	if len(m.ListedValues) == 0 {
 		return warnings
 	}

@@ -54,21 +54,6 @@ func TestTheInputsOfABuildAreKnown(t *testing.T) {
 	})
 }
 
-func TestASavedPlanWithOutputsApplies(t *testing.T) {
-	eachReleaseWithBuilds(t, func(s site) {
-		s.run(0, "settle apply --strict --plan builds.json --var stage=2")
-		s.run(0, "settle apply --strict --detailed-exitcode builds/planned.yaml --var stage=2")
-		s.wantOutput("cat builds-planned.log", "built\npackaged 1\npackaged 2\n")
-	})
-}
-
-func TestASavedPlanWithAChangedInputIsRefused(t *testing.T) {
-	eachReleaseWithBuilds(t, func(s site) {
-		s.run(69, "echo unreviewed >builds/src/english && settle apply --plan builds.json --var stage=2")
-		s.wantOutput("cat builds-planned.log", "built\npackaged 1\n")
-	})
-}
-
 // If the executable or the symlink counted as a corrected input, the upgrade would deploy the undone release again.
 func TestAnUpgradeIsNoCorrectionOfAHeldInput(t *testing.T) {
 	eachReleaseWithBuilds(t, func(s site) {

@@ -28,10 +28,3 @@ func TestAnUndoneReleaseStaysHeldUntilItsInputChanges(t *testing.T) {
 		s.wantOutput("cat pipeline/live", "good again\n")
 	})
 }
-
-func TestASavedPlanWithInputsApplies(t *testing.T) {
-	eachReleaseWithPipeline(t, func(s site) {
-		s.run(0, "settle apply --strict --plan reviewed.json")
-		s.wantOutput("cd pipeline; cat database lint.log", "reviewed\nlinted\n")
-	})
-}

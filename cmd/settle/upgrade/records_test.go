@@ -18,13 +18,6 @@ func eachPruningRelease(t *testing.T, test func(s site)) {
 	})
 }
 
-func TestASavedPlanWithARemovalIsApplied(t *testing.T) {
-	eachPruningRelease(t, func(s site) {
-		s.run(0, "settle apply --plan created.json")
-		s.wantOutput("cd created; ls; cat private.conf ../created.log", "current\nprivate.conf\nsettle.yaml\nthird\npassword=hidden\nkept=1\nadded=1\nreloaded\nreloaded\n")
-	})
-}
-
 func TestWhatAReleaseCreatedIsPruned(t *testing.T) {
 	eachPruningRelease(t, func(s site) {
 		s.run(0, `cd created; echo '{name: created, prune: true, resources: [exec: [other: {command: "true"}]]}' >settle.yaml; settle apply`)

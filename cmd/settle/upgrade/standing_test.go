@@ -51,20 +51,3 @@ func TestTheIndexOfABackupIsRead(t *testing.T) {
 		s.wantOutput("cd late/conf; stat -c %a early; cat early; readlink link", "640\nstray\napp.conf\n")
 	})
 }
-
-func TestASavedPlanWithARemovalAPurgeAndFactsIsApplied(t *testing.T) {
-	eachReleaseWithFacts(t, func(s site) {
-		s.run(0, ": >late.log && settle apply --strict --plan late.json")
-		s.wantOutput("cat late.log late/port.conf late/release.conf", "conf/app.conf port.conf release.conf\n8080 at stage 2\nrelease 2\n")
-		s.run(0, "settle apply --strict --detailed-exitcode late/settle.yaml")
-	})
-}
-
-func TestASavedPlanStillBindsItsFact(t *testing.T) {
-	eachReleaseWithFacts(t, func(s site) {
-		out := s.run(69, "echo 'port = 9090' >late/conf/app.conf && settle apply --plan late.json")
-		if !strings.Contains(out, "host.port") || !s.has("late/old.conf") || !s.has("late/conf/stray") {
-			s.Errorf("it is refused for another cause, or too late:\n%s", out)
-		}
-	})
-}

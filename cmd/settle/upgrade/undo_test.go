@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// eachReleaseWithUndo is eachRelease for the releases since 0.4, which also save plans over ssh.
+// eachReleaseWithUndo is eachRelease for the releases since 0.4.
 func eachReleaseWithUndo(t *testing.T, test func(s site)) {
 	t.Helper()
 	eachRelease(t, func(s site) {
@@ -61,23 +61,5 @@ func TestAKilledRunOfAReleaseGetsItsVerdict(t *testing.T) {
 		s.run(0, `sed -Ei 's/("run":")[0-9T]+Z/\1'"$(date -u +%Y%m%dT%H%M%SZ)/" state/unjudged/undo/*.open/log`)
 		s.run(1, "settle apply unjudged/settle.yaml --var port=443")
 		s.wantOutput("cat unjudged/app.conf", "listen 8080\n")
-	})
-}
-
-func TestASavedPlanForHostsIsApplied(t *testing.T) {
-	eachReleaseWithUndo(t, func(s site) {
-		settle := s.installStandIn()
-		s.run(2, settle+" apply --strict --detailed-exitcode --plan planned-host.json")
-		s.wantOutput("cat planned-host.log; ls -d planned-host.[cf]*", "stage 1\nstage 2\nplanned-host.conf\n")
-	})
-}
-
-func TestASavedPlanForHostsStillBindsItsFile(t *testing.T) {
-	eachReleaseWithUndo(t, func(s site) {
-		settle := s.installStandIn()
-		out := s.run(69, "echo edited >planned-host.conf && "+settle+" apply --plan planned-host.json")
-		if !strings.Contains(out, "file#conf") || !s.has("planned-host.first") {
-			s.Errorf("it is refused for another cause, or too late:\n%s", out)
-		}
 	})
 }

@@ -189,19 +189,6 @@ func TestTheHistoryIsWhole(t *testing.T) {
 	})
 }
 
-func TestASavedPlanIsAppliedOrRefusedWithItsCause(t *testing.T) {
-	eachRelease(t, func(s site) {
-		if s.release == "da326fe" {
-			if out := s.run(69, "settle apply --plan plan.json"); !strings.Contains(out, "an earlier release") || s.has("planned.conf") {
-				s.Errorf("it is refused for another cause, or too late:\n%s", out)
-			}
-			return
-		}
-		s.run(0, "settle apply --plan plan.json")
-		s.wantOutput("cat planned.conf planned.txt planned.sh planned.log", "port = 8080\nAn application.\necho app\nreloaded\n")
-	})
-}
-
 func TestAMachineOfAFleetGoesOn(t *testing.T) {
 	tier.RequireLong(t, "it needs a build of settle-fleet")
 	eachRelease(t, func(s site) {

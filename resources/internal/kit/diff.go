@@ -24,7 +24,6 @@ const Hidden = "***"
 type Differ struct {
 	Redact     model.Redactor
 	HeldSecret bool // the former text has a secret that Redact may not know
-	showsKeys  bool // for model.Decision.FormerDiff
 
 	skipped int // lines that were cut from the start of both texts
 }
@@ -45,7 +44,7 @@ func (d Differ) Unified(from, to, before, after string) string {
 	var b strings.Builder
 	b.WriteString(header)
 	shown, omitted := 0, 0
-	removed := removedLine(after, d.Redact, d.HeldSecret || !d.showsKeys && mayReplaceSecret(before, after))
+	removed := removedLine(after, d.Redact, d.HeldSecret || mayReplaceSecret(before, after))
 	for line := range strings.Lines(text) {
 		isHunk := strings.HasPrefix(line, "@@ ")
 		if isHunk {
@@ -69,16 +68,6 @@ func (d Differ) Unified(from, to, before, after string) string {
 		fmt.Fprintf(&b, "… %d more lines\n", omitted)
 	}
 	return b.String()
-}
-
-// UnifiedTwice returns the result of Unified, and the same for model.Decision.FormerDiff.
-func (d Differ) UnifiedTwice(from, to, before, after string) (shown, former string) {
-	shown = d.Unified(from, to, before, after)
-	if !mayReplaceSecret(before, after) {
-		return shown, shown
-	}
-	d.showsKeys = true
-	return shown, d.Unified(from, to, before, after)
 }
 
 // VaultHeader begins a file that ansible-vault has encrypted.

@@ -16,6 +16,8 @@ import (
 type Change struct {
 	model.Decision
 	Object model.Object
+	// FullDiff is Diff before lines were hidden in it, or "". It is never shown; a saved plan is bound to it.
+	FullDiff string
 	// Make applies the change, and records in effect whether it started modifying the machine.
 	Make func(ctx context.Context, stage model.Stage, effect *model.Effect) error
 }
@@ -105,7 +107,7 @@ func (d *Driver) Check(ctx context.Context, ask model.Ask) (model.Decision, erro
 		}
 		return c.Decision, nil
 	}
-	c.Binds += fmt.Sprintf("%q%s", c.Causes, cmp.Or(c.FormerDiff, c.Diff)) // for saved plans; must precede the hiding below
+	c.Binds += fmt.Sprintf("%q%s", c.Causes, cmp.Or(c.FullDiff, c.Diff)) // for saved plans; must precede the hiding below
 	if d.Sensitive {
 		c.Diff, c.Causes = Hidden, WithoutValues(c.Causes)
 	}

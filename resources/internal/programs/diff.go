@@ -26,7 +26,7 @@ func (r *resource) showDiff(c *change, lines []string) {
 	if r.mayHoldSecret() {
 		shown := ofProperties + kit.HideRemovedLines(c.Diff[len(ofProperties):], r.env.Redact)
 		if shown != c.Diff {
-			c.FormerDiff, c.Diff = c.Diff, shown
+			c.FullDiff, c.Diff = c.Diff, shown
 			return // no c.Shared: a stale-plan error would quote the unredacted lines
 		}
 	}

@@ -203,10 +203,10 @@ func (f *fixture) flatten(name string, v reflect.Value) {
 	}
 }
 
-// check adds the decision of spec to the transcript, without the two fields that are only hashed, and never shown.
+// check adds the decision of spec to the transcript, without Binds, which is only hashed, and never shown.
 func (f *fixture) check(spec model.Spec) (acts bool) {
 	d, err := spec.Check(f.t.Context(), f.ask)
-	d.Binds, d.FormerDiff = "", ""
+	d.Binds = ""
 	f.note("Decision", d, err)
 	return d.Act && d.Keep == "" && err == nil
 }

@@ -36,16 +36,26 @@ func ReadPlan(path string) ([]byte, *exit.Refusal) {
 	return text, nil
 }
 
-// DecodePlan decodes the saved plan for one machine. version is settle's version, for the error message.
-func DecodePlan(path string, text []byte, version string) (*model.SavedPlan, *exit.Refusal) {
+// DecodePlan decodes the saved plan for one machine.
+func DecodePlan(path string, text []byte) (*model.SavedPlan, *exit.Refusal) {
 	var saved model.SavedPlan
 	if json.Unmarshal(text, &saved) != nil || saved.Schema != model.SavedSchema {
 		return nil, exit.Refuse(exit.Stale, "read plan %s: it is not a plan that this version of settle has saved: make a new one with settle plan --out", path).See("reference#saved-plans")
 	}
-	if saved.Files == nil { // the first release wrote the same schema, but with plain digests instead of HMACs
-		return nil, exit.Refuse(exit.Stale, "read plan %s: an earlier release of settle saved it, and version %s cannot compare it with the manifest: make a new one with settle plan --out", path, version).See("reference#saved-plans")
+	if refused := CheckPlanVersion(path, saved.Version); refused != nil {
+		return nil, refused
 	}
 	return &saved, nil
+}
+
+var tooOldVersion = model.Pattern(`^0\.([1-9]|10)\.`)
+
+// CheckPlanVersion refuses a plan that settle 0.10 or earlier saved, because the digests of its diffs cannot be compared.
+func CheckPlanVersion(path, savedBy string) *exit.Refusal {
+	if tooOldVersion().MatchString(savedBy) {
+		return RefuseStale(path, "it was saved by settle "+savedBy+", and this version applies only plans of 0.11 or later")
+	}
+	return nil
 }
 
 // FindManifest returns the path of a saved plan's manifest. If the path as originally given does not exist, it uses the
