@@ -9,6 +9,7 @@ import (
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/fileset"
+	inputfiles "github.com/settle-cm/settle/providers/inputs"
 )
 
 // A command with `generates` appends a digest of its outputs to the three digests in its LastState. That state outlasts a
@@ -107,8 +108,8 @@ func (c *command) identifyDir(dir string) string {
 
 func (i *inputs) hasOutputs() bool { return len(i.outputs.patterns) > 0 }
 
-func (i *inputs) readOutputs(ctx context.Context, dir string) (InputFiles, error) {
-	return i.Find(ctx, InputQuery{
+func (i *inputs) readOutputs(ctx context.Context, dir string) (inputfiles.Found, error) {
+	return i.Find(ctx, inputfiles.Query{
 		ID: i.ref.String(), Dir: dir, Key: i.Key(false),
 		Patterns: i.outputs.patterns, Exclude: parsePatterns(dir, i.outputs.excluded), AreOutputs: true,
 	})
@@ -140,10 +141,10 @@ func (i *inputs) compareOutputs(ctx context.Context, dir string, ask *model.Ask)
 	case len(now.Unmatched) > 0 && !hasNames:
 		return "output " + now.Unmatched[0] + " is missing", nil
 	case now.Sum != last:
-		return strings.Join(now.describe("output", last), ", "), nil
+		return strings.Join(describeFiles(&now, "output", last), ", "), nil
 	case ask.Unfinished != "":
 		return "the command did not succeed in run " + ask.Unfinished, nil
 	}
-	now.updateStamps(ask)
+	updateStamps(&now, ask)
 	return "", nil
 }
