@@ -1,6 +1,7 @@
 package exec
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"path/filepath"
@@ -25,24 +26,31 @@ type script struct {
 	hash string
 }
 
-// findScripts returns the scripts of a command that runs in dir. It leaves out the scripts for which isDeclared holds. A pattern
-// under `inputs` may still match a result.
+// findScripts returns the results of listScriptPaths that are text files.
 func (c *command) findScripts(dir string) (found []script) {
-	for _, word := range scripts.ListCandidates(c.argv[:len(c.argv)-len(c.arguments)]) {
-		path := joinDir(dir, word)
-		if !c.isInProject(dir, word) || c.isDeclared(dir, path) {
-			continue
-		}
+	for _, path := range c.listScriptPaths(dir) {
 		name, _ := filepath.Rel(dir, path)
-		isInstalled := slices.ContainsFunc(strings.Split(name, "/"), func(part string) bool { return slices.Contains(installedDirs, part) })
-		if isInstalled {
-			continue
-		}
 		if s := (script{name, c.w.scriptHashes.Of(path)}); s.hash != "" && !slices.Contains(found, s) {
 			found = append(found, s)
 		}
 	}
 	return found[:min(len(found), maxSeen)] // further scripts would displace the stored digests in each run
+}
+
+// listScriptPaths returns the paths that may be scripts of a command that runs in dir. It leaves out the paths for which isDeclared
+// holds. A pattern under `inputs` may still match a result. dir is "" for the home directory of another user.
+func (c *command) listScriptPaths(dir string) (paths []string) {
+	for _, word := range scripts.ListCandidates(c.argv[:len(c.argv)-len(c.arguments)]) {
+		path := joinDir(dir, word)
+		if !filepath.IsAbs(path) || !c.isInProject(dir, word) || c.isDeclared(dir, path) {
+			continue
+		}
+		name, _ := filepath.Rel(cmp.Or(dir, c.base.Dir), path)
+		if !slices.ContainsFunc(strings.Split(name, "/"), func(part string) bool { return slices.Contains(installedDirs, part) }) {
+			paths = append(paths, path)
+		}
+	}
+	return paths
 }
 
 // isInProject reports whether a path of the command line is below the manifest's directory, or relative to it.

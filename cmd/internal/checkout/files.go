@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/git"
@@ -15,14 +16,18 @@ import (
 // file is a file or submodule of a checkout, with git's object ids for its content. An id is "" if the file does not exist
 // in that form.
 type file struct {
-	name        string // relative to the top of the checkout
-	isSubmodule bool
-	isClone     bool // an untracked directory with a repository of its own
+	name         string // relative to the top of the checkout
+	isSubmodule  bool
+	isExecutable bool // in the work tree
+	isClone      bool // an untracked directory with a repository of its own
 
 	committed          string // in HEAD
 	tracked, untracked string // in the work tree; at most one is set
 	unrecorded         string // the commit of a submodule, if the index has another
 }
+
+// describe returns the id of a tracked file's content, and its execute bit.
+func (f *file) describe() string { return f.tracked + " " + strconv.FormatBool(f.isExecutable) }
 
 // fileSet has files by name.
 type fileSet map[string]*file
@@ -52,8 +57,10 @@ func listFiles(ctx context.Context, repository git.Repository, top string, patte
 	}
 	for _, line := range list("ls-files", "-z", "--stage") { // MODE ID STAGE<tab>NAME
 		about, name, _ := strings.Cut(line, "\t")
-		_, about, _ = strings.Cut(about, " ")
-		all.add(name).tracked, _, _ = strings.Cut(about, " ")
+		mode, about, _ := strings.Cut(about, " ")
+		f := all.add(name)
+		f.tracked, _, _ = strings.Cut(about, " ")
+		f.isExecutable = mode == "100755"
 	}
 	var edited []*file
 	for _, name := range list("ls-files", "-z", "--modified", "--others", "--exclude-standard") {
@@ -68,7 +75,7 @@ func listFiles(ctx context.Context, repository git.Repository, top string, patte
 	isMatched := map[*file]bool{}
 	for _, p := range patterns {
 		for _, f := range p.listCandidates(files) {
-			isMatched[f] = isMatched[f] || p.matches(f)
+			isMatched[f] = isMatched[f] || p.matches(f) || f.tracked != "" && p.matchesHidden(f)
 		}
 	}
 	isUnmatched := func(f *file) bool { return !isMatched[f] }
@@ -78,19 +85,26 @@ func listFiles(ctx context.Context, repository git.Repository, top string, patte
 // listCandidates returns, in order, the files that p may match: its base, a submodule above the base, and the files that begin
 // with p's text before the first wildcard. Comparing each pattern with the whole checkout would take quadratic time.
 func (p inputPattern) listCandidates(sorted []*file) (files []*file) {
-	find := func(name string) (int, bool) {
-		return slices.BinarySearchFunc(sorted, name, func(f *file, name string) int { return strings.Compare(f.name, name) })
-	}
 	for name := p.base; name != "."; name = filepath.Dir(name) {
-		if at, exists := find(name); exists {
-			files = slices.Insert(files, 0, sorted[at])
+		if f := findFile(sorted, name); f != nil {
+			files = slices.Insert(files, 0, f)
 		}
 	}
 	prefix := strings.TrimPrefix(p.base+"/", "./") + p.rest[:max(0, strings.IndexAny(p.rest, `*?[{\`))]
-	for at, _ := find(prefix); at < len(sorted) && strings.HasPrefix(sorted[at].name, prefix); at++ {
+	for at, _ := slices.BinarySearchFunc(sorted, prefix, compareName); at < len(sorted) && strings.HasPrefix(sorted[at].name, prefix); at++ {
 		files = append(files, sorted[at])
 	}
 	return files
+}
+
+func compareName(f *file, name string) int { return strings.Compare(f.name, name) }
+
+// findFile returns the file with this name, or nil.
+func findFile(sorted []*file, name string) *file {
+	if at, exists := slices.BinarySearchFunc(sorted, name, compareName); exists {
+		return sorted[at]
+	}
+	return nil
 }
 
 // gitQuoting escapes a file name for use between double quotes in git's input.
@@ -111,7 +125,7 @@ func hashEdited(ctx context.Context, repository git.Repository, top string, edit
 			*id = ""
 		case info.Mode().IsRegular():
 			names.WriteString(`"` + gitQuoting.Replace(f.name) + "\"\n")
-			ids = append(ids, id)
+			ids, f.isExecutable = append(ids, id), info.Mode()&0o100 != 0
 		case f.isSubmodule:
 			head, _ := git.In(filepath.Join(top, f.name)).Run(ctx, "rev-parse", "--verify", "--quiet", "HEAD") // empty on error
 			if commit := strings.TrimSpace(string(head)); commit != f.tracked {

@@ -36,6 +36,11 @@ func (c *Command) keepLastRollout(ctx context.Context, r *rollout.Run) *exit.Ref
 			return exit.Refuse(max(o.ExitCode, exit.Failed), "no host was changed: settle cannot tell which rollout was the last without %s: %s; --limit '!%s' leaves it out", o.Host, o.Error, r.Hosts[n].ID)
 		}
 	}
+	for _, o := range plans {
+		if !o.RefusedRollout.IsZero() && !o.RefusedRollout.Before(last) { // the other hosts would take back that good rollout
+			return exit.Refuse(exit.Failed, "no host was changed: %s: %s, with --limit", o.Host, o.Error)
+		}
+	}
 	var kept []hosts.Host
 	var names, left []string
 	for n, h := range r.Hosts {

@@ -252,8 +252,8 @@ func (g *Guest) HasCommit(commit string) model.Certainty {
 // FindEdit queries the controller for a file with uncommitted changes.
 func (g *Guest) FindEdit() string { return g.ask(wire.Question{Edit: true}).EditedFile }
 
-// SumInputs queries the controller for the digests of the commands' inputs in its checkout. Without a reply, it returns nil.
-func (g *Guest) SumInputs() map[string]checkout.InputSums {
+// SumInputs queries the controller for the digests of the commands' inputs in its checkout. Without a reply, it returns none.
+func (g *Guest) SumInputs() checkout.Sums {
 	return g.ask(wire.Question{Inputs: true}).InputSums
 }
 

@@ -55,7 +55,7 @@ type Answer struct {
 	Names       []string        `json:"names,omitempty"` // see Machine.Names
 	EditedFile  string          `json:"edited_file,omitempty"`
 
-	InputSums map[string]checkout.InputSums `json:"input_sums,omitempty"`
+	InputSums checkout.Sums `json:"input_sums,omitzero"`
 }
 
 // Open returns an inventory that calls ask for missing data, and caches the answers. It is not safe for concurrent use.

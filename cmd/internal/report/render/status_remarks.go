@@ -55,7 +55,7 @@ func remarkOnHold(h *health.Status) string {
 	if h.Held != nil && h.Held.IsSticky {
 		return h.DescribeHold() + "; apply the fix with --again"
 	}
-	if h.Held != nil && (h.Held.Rule == model.HoldRelease || health.HasCommand(h.Held.Resources) && !h.Held.HasFailed) {
+	if h.Held != nil && (h.Held.Rule == model.HoldRelease || len(h.Held.Holds) > 0) {
 		return h.DescribeHold() + "; settle check says what ends the hold"
 	}
 	return textIf(h.Held != nil, h.DescribeHold()+"; correct the manifest and apply")

@@ -8,14 +8,15 @@
 //  2. Package walk calls [Supervisor.BeforeChange] before the file is written. check:site is run, and passes.
 //  3. After the last change, [Supervisor.VerifyAndUndo] reruns check:site, which now fails. Package undo restores the file
 //     and saves a hold, and the checks run once more for the report.
-//  4. In the next run, Start plans file#conf. The change would be the same, so [Supervisor.Hold] makes the run skip it.
-//  5. Once the manifest is fixed, the plan shows a different change. The hold ends, and VerifyAndUndo deletes it.
+//  4. In the next run, Start finds that the release of file#conf is the same, so [Supervisor.Hold] makes the run skip it.
+//  5. Once the manifest is fixed, the release differs. The hold ends, and VerifyAndUndo deletes it.
 //
 // Where to look:
 //
 //	Which failures roll back which resources?                 verdict.go
 //	What if the rollback itself causes a regression?          followups.go
-//	What does a hold skip, and when is it deleted?            hold.go (one hold), holds.go (all), ../undo/lift.go
+//	What does a hold skip, and when is it deleted?            hold.go (one hold), holds.go (all), ../undo/review.go
+//	Which holds does --again end?                             again.go, sticky.go
 //	Which services does an apply start during a hold?         stopped.go
 //	When do health checks delay a removal or a reboot?        objection.go
 //	How is a lockout rolled back in stages?                   lockout.go

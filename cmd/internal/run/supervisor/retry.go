@@ -38,7 +38,7 @@ func (s *Supervisor) oweRetries(stored undo.Holds) error {
 // isRetried reports whether this run takes the resource id out of the stored hold found, in order to try it again.
 func (s *Supervisor) isRetried(found *undo.Hold, id string) bool {
 	whole := s.run.Project.Whole
-	if s.run.Again || found.IsRetriedBy(whole) || found.Cause != nil && !found.IsSticky && whole.Again > found.Cause.Again {
+	if s.isAgainFor(found) || found.IsRetriedBy(whole) || found.Cause != nil && !found.IsSticky && whole.Again > found.Cause.Again {
 		return true
 	}
 	hasLeft := func(h *holdState) bool { return h.found == found && (h.endReason != "" || !h.stored.HasChange(id)) }

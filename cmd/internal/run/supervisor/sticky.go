@@ -1,7 +1,6 @@
 package supervisor
 
 import (
-	"cmp"
 	"context"
 	"slices"
 
@@ -15,34 +14,31 @@ import (
 
 const againFlagGiven = "--again was given"
 
-// liftAll returns the hold states for an unfiltered run with --again. That discards all holds at once, except the sticky holds,
-// and the holds that the run skips.
-func (s *Supervisor) liftAll(all undo.Holds) (lifted holdStates) {
-	for _, found := range all {
-		if s.skipsHold(found) {
-			h := newHoldState(found)
-			h.isUnselected = true
-			lifted = append(lifted, h)
-			s.run.Alert(s.describeStickyHold(h))
-		} else if found.IsSticky {
-			h := newHoldState(found)
-			h.endReason = againFlagGiven
-			lifted = append(lifted, h)
-		}
+// lift ends a hold in an unfiltered run with --again. It discards the hold at once, unless the hold is sticky, or the run skips it.
+func (s *Supervisor) lift(found *undo.Hold) {
+	h := newHoldState(found)
+	switch {
+	case s.skipsHold(found):
+		h.isUnselected = true
+		s.run.Alert(s.describeStickyHold(h))
+	case found.IsSticky:
+		h.endReason = againFlagGiven
+	default:
+		return
 	}
-	return lifted
+	s.holds = append(s.holds, h)
 }
 
 // isRetrying reports whether --again or a higher `again` lets this run apply resources of the sticky hold h.
 func (s *Supervisor) isRetrying(h *holdState) bool {
-	return h.found.IsSticky && !h.isUnselected && (s.run.Again || h.found.IsRetriedBy(s.run.Project.Whole))
+	return h.found.IsSticky && !h.isUnselected && (s.isAgainFor(h.found) || h.found.IsRetriedBy(s.run.Project.Whole))
 }
 
 // keepRetried returns the hold to store until a retry succeeds. It raises Hold.Again to the manifest's `again`, so that a
 // timer does not repeat a failed fix.
 func (s *Supervisor) keepRetried(h *holdState) *undo.Hold {
 	kept := h.found.Clone()
-	kept.Again = new(max(*cmp.Or(kept.Again, new(0)), s.run.Project.Whole.Again))
+	kept.RaiseAgain(s.run.Project.Whole.Again)
 	return kept
 }
 
@@ -106,7 +102,7 @@ func (s *Supervisor) describeStickyHold(h *holdState) (message, suggestion strin
 	return "the changes of run " + h.found.Run + " are still held", health.AdviseOnHold(new(h.found.Describe(h.found.ListHeld())), s.run.IsTask)
 }
 
-// saveAgain stores the manifest's `again` for a later `settle undo --sticky`. It is called before the first change, because a
+// saveAgain stores the manifest's `again` for a later `settle undo`. It is called before the first change, because a
 // killed run can be rolled back too.
 func (s *Supervisor) saveAgain() {
 	again := s.run.Project.Whole.Again

@@ -68,6 +68,9 @@ func (s *Supervisor) continueUndo(ctx context.Context, open *undo.Record) error 
 		ctx = context.WithoutCancel(ctx)
 	}
 	err := s.rollBack(ctx, open, *open.Unfinished())
+	if err == nil && ctx.Err() == nil && s.logins.FindUnfinishedUndoID() == "" {
+		err = undo.Locate(s.run.State()).Close(open)
+	}
 	*s.run.Memory = s.run.Journal.Memory()
 	return err
 }
@@ -111,7 +114,6 @@ func (s *Supervisor) rollBack(ctx context.Context, record *undo.Record, order un
 		RunID: s.run.Report().Run, State: s.run.State(), Journal: s.run.Journal, Logins: lockout.RuleOnUndo, Whole: s.run.FindWhole(),
 		Reversers: s.run.NewTable(redactor).Reversers, Redact: redactor.RedactPaths, WaitingRemovals: s.listWaitingRemovals(),
 		FollowsHold: len(s.holds) > 0 && !order.OnlyRefreshes,
-		HashInputs:  func() undo.TrackedInputs { return s.hashInputs(ctx) },
 		Digester:    s.digester(),
 	})
 	s.undone = append(s.undone, result.Changed...)

@@ -8,6 +8,7 @@
 //   - An [Order] is a rollback request.
 //   - An irreversible change "pins" its dependencies and dependents, which blocks their rollback.
 //   - A [Hold] blocks later runs from reapplying a rolled-back change.
+//   - A [Release] is a held resource with its dependencies and their git-tracked files.
 //
 // For example, a run changes file#conf and refreshes service#web. It also changes file#schema, which triggers exec#migrate,
 // a command without `undo`:
@@ -18,7 +19,7 @@
 //     chosen, which also refreshes service#web.
 //  4. A [model.Reverser] turns each chosen item into a resource, and the engine applies these resources.
 //  5. The restored objects get their previous ownership records, and a hold is saved for file#conf.
-//  6. Later applies skip file#conf for as long as it would make the same change.
+//  6. Later applies skip file#conf for as long as its release is the same.
 //
 // Where to look:
 //
@@ -28,16 +29,15 @@
 //	What does an irreversible change pin?                 pins.go
 //	In which order are objects restored and refreshed?    sequence.go
 //	What does a hold contain?                             hold.go
-//	When does a hold end?                                 lift.go
-//	When does it end under `hold: release`?               release_rule.go
-//	What is a release?                                    release.go
+//	When does a hold end?                                 review.go, release_review.go
+//	What is a release?                                    release.go, neighbours.go
+//	What does a plan show about held resources?           findings.go
 //	What if one hold has several deployments?             split.go
 //	Which release is held although its hold has ended?    rolled_back.go
 //	What if a command ran several times in one record?    executions.go
-//	What does a hold store about the manifest?            digests.go
-//	What counts as an edit of the manifest?               edits.go
 //	Which run does `settle undo` roll back next?          next.go, skipping.go
 //	How are secrets hidden in a later rollback?           secrets.go
+//	How long is a file with `backup: false` kept?         transient.go
 //	Which records are deleted when the disk is full?      space.go
 //	What is the file format of a record?                  entry.go
 package undo

@@ -31,12 +31,12 @@ func (c *Recorder) noteSecrets(e *entry, r *model.Resource, checked *model.Resul
 	e.OmitsSecrets = slices.ContainsFunc(e.Items, func(it *item) bool { return it.mayShowSecret(c.Redact) })
 	for i, it := range e.Items {
 		if it.runsProgram() || c.hasSecret(string(it.Former.State)) {
-			e.Step.hide(len(c.record.items)+i, it)
+			e.Step.hide(len(c.record.items) + i)
 		}
 	}
 	for _, n := range e.Step.Items {
 		if it := c.findItem(e, n); c.mayWriteSecret(it, r, checked) {
-			e.Step.hide(n, it)
+			e.Step.hide(n)
 			e.OmitsSecrets = e.OmitsSecrets || it.Kind != model.ObjectPath // such as in an account's comment field
 		}
 	}
@@ -62,15 +62,10 @@ func (c *Recorder) mayWriteSecret(it *item, r *model.Resource, checked *model.Re
 	return strings.Contains(shown, hidden) || c.hasSecret(shown)
 }
 
-// hide marks item n as possibly containing a secret. It also adds n to Secret, the only list that settle 0.4 reads. New
-// files are the exception, because 0.4 would then delete them without a backup.
-func (s *step) hide(n int, it *item) {
-	if slices.Contains(s.Secret, n) || slices.Contains(s.Hidden, n) {
-		return
-	}
-	s.Hidden = append(s.Hidden, n)
-	if it.Kind != model.ObjectPath || !it.Former.IsAbsent {
-		s.Secret = append(s.Secret, n)
+// hide marks item n as possibly containing a secret.
+func (s *step) hide(n int) {
+	if !slices.Contains(s.Secret, n) && !slices.Contains(s.Hidden, n) {
+		s.Hidden = append(s.Hidden, n)
 	}
 }
 

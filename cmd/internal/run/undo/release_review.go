@@ -8,56 +8,40 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// This file has the rule of `hold: release`. After a failed health check, a hold ends as soon as the release or that check
-// differs. After `settle undo`, the hold is sticky; see sticky.go. The rules in lift.go do not apply.
+// This file compares a hold's release with the checkout.
 
-// AdoptRule makes the hold follow the manifest's key `hold`, which may have been added since the rollback. lastAgain is the
-// manifest's `again` in the last apply. The holds of a lockout and of a failed change keep their own rules.
-func (h *Hold) AdoptRule(rule model.HoldRule, lastAgain *int) {
-	h.Rule = ""
-	if rule != model.HoldRelease || h.followsLockOut() || h.IsOfFailure {
-		return
+// reviewRelease is Review for a hold with EndsByRelease. If only some of its releases differ, it removes their resources from the
+// hold, and returns "".
+func (h *Hold) reviewRelease(o ReviewInput) (reason string) {
+	c := o.Checkout
+	if len(h.Inputs) > 0 {
+		h.CompleteRelease(c, nil)
 	}
-	h.Rule = rule
-	if h.Cause == nil && !h.IsSticky {
-		h.IsSticky, h.Again = true, lastAgain
-	}
-}
-
-// EndsByRelease reports whether ReviewRelease decides when the hold ends.
-func (h *Hold) EndsByRelease() bool {
-	return h.Rule == model.HoldRelease && !h.IsSticky && h.Cause != nil
-}
-
-// ReviewRelease is Review for a hold with EndsByRelease. If only some of its releases differ, it removes their resources from the
-// hold, and returns "". isSelected reports whether the run may apply a resource.
-func (h *Hold) ReviewRelease(c *Checkout, isSelected func(id string) bool) (reason string) {
-	h.completeRelease(c)
 	if reason = h.findRetryReason(c); reason != "" {
 		return reason
 	}
-	reason = h.dropDiffering(c, isSelected)
+	reason = h.dropDiffering(o)
 	if h.isEmpty() {
 		return reason
 	}
 	// Remove a dependency whose content differs, such as a file with a job's token. Its dependents stay held.
-	maps.DeleteFunc(h.Changes, func(id, _ string) bool { return isSelected(id) && h.hasOtherContent(c, id) })
-	h.lacksGit = len(c.sums) == 0
+	maps.DeleteFunc(h.Changes, func(id, _ string) bool { return o.IsSelected(id) && h.hasOtherContent(c, id) })
+	h.lacksGit = h.HasCommand() && !c.readSums().IsInGit()
 	return ""
 }
 
 // dropDiffering removes from the hold each release that differs from the checkout, and returns the first difference.
-func (h *Hold) dropDiffering(c *Checkout, isSelected func(id string) bool) (reason string) {
+func (h *Hold) dropDiffering(o ReviewInput) (reason string) {
 	var heldCommands []*Hold                 // the unchanged releases with a command
 	var leavingFiles, unchangedFiles []*Hold // the releases without a command
 	isEdited := false
 	for _, part := range h.split() {
-		edit := part.findEdit(c)
-		difference := cmp.Or(edit, part.findOtherContent(c, isSelected))
+		edit := cmp.Or(part.findEdit(o.Checkout), part.findOtherVersion(o))
+		difference := cmp.Or(edit, part.findOtherContent(o))
 		switch {
-		case part.hasCommand() && difference == "":
+		case part.HasCommand() && difference == "":
 			heldCommands = append(heldCommands, part)
-		case part.hasCommand():
+		case part.HasCommand():
 			h.drop(part, nil)
 			isEdited = true
 		case difference == "":
@@ -86,21 +70,30 @@ func (h *Hold) drop(part *Hold, kept []*Hold) {
 	}
 }
 
-// completeRelease gives a hold from before the key was added the digests that it lacks. It takes them from the checkout, so that
-// the hold continues.
-func (h *Hold) completeRelease(c *Checkout) {
-	held := h.ListChanged()
-	isComplete := c.canCompare(h.Release) && !slices.ContainsFunc(held, func(id string) bool { return !h.Release.has(id) })
-	if isComplete || c.waitsForFact(held) {
-		return
-	}
-	now := c.Fingerprint(held...)
-	for key := range now.Inputs {
-		if len(h.Inputs[key]) > 0 { // settle 0.10 has stored only the inputs
-			now.Inputs[key] = h.Inputs[key]
+// CompleteRelease updates the release of a hold that stays after a run. now is a result of Digester.HashInputs, and may be nil.
+// If the release lacks a digest, CompleteRelease takes it from the checkout, so that the next edit can end the hold.
+func (h *Hold) CompleteRelease(c *Checkout, now TrackedInputs) {
+	if held := h.ListChanged(); !c.waitsForFact(held) {
+		present := c.Fingerprint(held...)
+		for key := range present.Inputs {
+			if len(h.Inputs[key]) > 0 {
+				present.Inputs[key] = h.Inputs[key]
+			}
 		}
+		if !c.canCompare(h.Release) {
+			h.Release = nil
+		}
+		if h.hasWholeRelease() { // a dependency that was added since is a difference
+			maps.DeleteFunc(present.Resources, func(id string, _ fingerprint) bool { return !h.Release.has(id) })
+		}
+		h.Release, h.Inputs = h.Release.withMissingFrom(present), nil
 	}
-	h.Release = h.Release.withMissingFrom(now)
+	h.Release = h.Release.withInputDigests(now)
+}
+
+// hasWholeRelease reports whether h.Release has every held resource.
+func (h *Hold) hasWholeRelease() bool {
+	return h.Release != nil && !slices.ContainsFunc(h.ListChanged(), func(id string) bool { return !h.Release.has(id) })
 }
 
 // findRetryReason says why the whole hold ends: `again` was increased, the failed health check differs, or a resource whose
@@ -122,15 +115,6 @@ func (h *Hold) findRetryReason(c *Checkout) string {
 	return h.findRedeclared(c)
 }
 
-func (h *Hold) findRedeclared(c *Checkout) string {
-	for _, id := range slices.Sorted(maps.Keys(h.Removals)) {
-		if n, isDeclared := c.index[id]; isDeclared && h.Removals[id] && !c.whole.Resources[n].IsDisabled() {
-			return id + " is declared again"
-		}
-	}
-	return ""
-}
-
 // isUndecided reports whether an unread fact decides if r exists, and so perhaps if a health check beside it exists.
 func isUndecided(r model.Resource) bool {
 	waiting, waits := r.Spec.(*model.Waiting)
@@ -145,17 +129,17 @@ func (h *Hold) findEdit(c *Checkout) string {
 			return id + " was deleted or turned off"
 		}
 	}
-	if h.Release == nil {
+	if !h.hasWholeRelease() { // see CompleteRelease
 		return ""
 	}
-	return c.findDifference(h.Release, held)
+	return cmp.Or(c.findDifference(h.Release, held), h.findLikelyFix(c))
 }
 
 // findOtherContent names a root (see listRoots) that has another command line or content, or returns "".
-func (h *Hold) findOtherContent(c *Checkout, isSelected func(id string) bool) string {
+func (h *Hold) findOtherContent(o ReviewInput) string {
 	for _, id := range h.listRoots() {
-		if isSelected(id) && h.hasOtherContent(c, id) {
-			return id + " would now make a different change"
+		if o.IsSelected(id) && h.hasOtherContent(o.Checkout, id) {
+			return id + differentChange
 		}
 	}
 	return ""
@@ -165,7 +149,7 @@ func (h *Hold) findOtherContent(c *Checkout, isSelected func(id string) bool) st
 // `env.` or a fact make its release differ.
 func (h *Hold) hasOtherContent(c *Checkout, id string) bool {
 	n, isDeclared := c.index[id]
-	if !isDeclared || h.Release == nil {
+	if !isDeclared || !h.Release.has(id) {
 		return false
 	}
 	before, now := h.Release.Resources[id], c.fingerprintResource(n)
@@ -177,8 +161,15 @@ func (h *Hold) hasOtherContent(c *Checkout, id string) bool {
 
 // describeTerms says which fix ends the hold.
 func (h *Hold) describeTerms() model.HoldTerms {
-	hasSources := h.Release.hasSources() && !h.lacksGit
-	return model.HoldTerms{Rule: h.Rule, LacksSources: h.EndsByRelease() && h.hasCommand() && !hasSources, NeedsTask: h.NeedsTask}
+	terms := model.HoldTerms{NeedsTask: h.NeedsTask}
+	if !h.FollowsLockOut() {
+		terms.Rule = model.HoldRelease
+	}
+	if h.EndsByRelease() && h.HasCommand() {
+		terms.LacksSources = h.lacksGit || !h.Release.hasSources() && !h.Release.followsCommit()
+	}
+	return terms
 }
 
-func (h *Hold) hasCommand() bool { return slices.ContainsFunc(h.ListChanged(), isCommand) }
+// HasCommand reports whether a command is held.
+func (h *Hold) HasCommand() bool { return slices.ContainsFunc(h.ListChanged(), isCommand) }
