@@ -36,14 +36,14 @@
 - name: a key behind a closed directory
   machine: true
   shares: settings
-  setup: useradd keyholder; install -d -m 710 -g daemon private
+  setup: useradd -G daemon keyholder; install -d -m 710 -g daemon private
   resources: |
     - certificate: [a: {names: [a], path: "@DIR@/a.crt", key: "@DIR@/private/a.key", key_type: ec, owner: keyholder, group: keyholder}]
-  shows: [the user keyholder cannot enter, the group keyholder cannot enter]
-  verify: "! runuser -u keyholder -- cat private/a.key"
+  verify: runuser -u keyholder -- cat private/a.key >/dev/null
   then:
     - do: |
-        settle plan | grep -i '^warning.*keyholder'
+        gpasswd -d keyholder daemon; runuser -u keyholder -- cat private/a.key && exit 1
+        settle plan | tr -s ' \n' ' ' | grep 'warning: .*the user keyholder cannot enter.*the group keyholder cannot enter'
         usermod -aG daemon keyholder
       stable: true
       verify: runuser -u keyholder -- cat private/a.key >/dev/null; ! settle plan | grep -i ^warning

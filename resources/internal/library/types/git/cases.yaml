@@ -88,7 +88,7 @@
     - do: "sed -i 's/ensure: absent/&, force: true/' settle.yaml; git -C app update-index --skip-worktree version; echo only-version >app/version"
       shows: [app/other.ini]
       verify: test ! -e app
-    - do: settle restore last
+    - do: "sed -i 's/absent, force: true/absent/' settle.yaml; settle restore last"
       refused: has local changes
       verify: grep -x only-data app/other.ini && grep -x only-version app/version && git -C app show mine:version | grep -x hotfix
 
