@@ -172,11 +172,16 @@ func listPrimary(t *passwd.Table, ahead *model.Foresight, g *passwd.Group) (name
 	return names
 }
 
-// listStrangers returns the group's members that will still exist and that no resource declares.
+// listStrangers returns the group's members that no resource declares, and that the run neither deletes nor takes out of
+// the group.
 func listStrangers(c *passwd.Change, ahead *model.Foresight, g *passwd.Group) []string {
 	return slices.DeleteFunc(slices.Clone(g.Members), func(name string) bool {
-		outcome, _ := ahead.Of(model.UserObject(name))
-		return outcome.Absent || c.Owner != nil && c.Owner(model.UserObject(name)) != ""
+		for _, o := range []model.Object{model.UserObject(name), passwd.Membership(name, g.Name), passwd.Membership(name, passwd.FormatID(g.GID))} {
+			if outcome, _ := ahead.Of(o); outcome.Absent {
+				return true
+			}
+		}
+		return c.Owner != nil && c.Owner(model.UserObject(name)) != ""
 	})
 }
 

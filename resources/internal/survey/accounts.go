@@ -11,7 +11,6 @@ import (
 	"github.com/settle-cm/settle/resources/internal/dpkg"
 	"github.com/settle-cm/settle/resources/internal/passwd"
 	"github.com/settle-cm/settle/resources/internal/sshkeys"
-	"github.com/settle-cm/settle/resources/internal/user"
 )
 
 // firstID is the lowest uid or gid of a regular, non-system account.
@@ -204,7 +203,7 @@ func (s *survey) findGiven(u *passwd.User, packaged dpkg.Accounts, rule model.Su
 	object := model.UserObject(u.Name)
 	owner := s.cover.owners[object]
 	groups := slices.DeleteFunc(slices.Clone(s.accounts.Memberships(u.Name)), func(group string) bool {
-		membership := user.Membership(u.Name, group)
+		membership := passwd.Membership(u.Name, group)
 		return packaged.Has(u.Name, group) || s.cover.owners[membership] != nil || s.cover.departed[membership] || !dates("/etc/group").Written().After(s.Since)
 	})
 	hasPassword := owner == nil && s.hasNewPassword(u)
