@@ -29,11 +29,11 @@ func (h *Hold) NeedsPlan(known Findings) bool {
 // IsWorthPlanning reports whether the plan for the hold includes r. After a failed check, it has only the held resources and
 // their publishers. Other resources, such as a stopped database, would make the relevant results uncertain.
 func (h *Hold) IsWorthPlanning(r *model.Resource) bool {
-	if h.IsSticky { // any dependency may cause a held resource to need a change
-		return true
-	}
 	if r.Pair != nil { // an opener would run because of the held change itself
 		return false
+	}
+	if h.IsSticky { // any dependency may cause a held resource to need a change
+		return true
 	}
 	return h.HasChange(r.ID()) || slices.ContainsFunc(r.Subscribers, h.HasChange)
 }
