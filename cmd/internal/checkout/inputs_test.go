@@ -46,7 +46,7 @@ func TestWhichSumsOfInputsChange(t *testing.T) {
 				cmd := exec.Command("sh", "-ec", script)
 				cmd.Dir = top
 				out, err := cmd.CombinedOutput()
-				sums, ok := checkout.SumInputs(t.Context(), m, m.Dir)["../"+c.pattern]
+				sums, ok := checkout.SumInputs(t.Context(), m, m.Dir).Inputs["../"+c.pattern]
 				if err != nil || !ok {
 					t.Fatalf("no sums: %v: %s", err, out)
 				}

@@ -20,12 +20,13 @@ func undoAfter(t *testing.T, history string) (l *scope.Project) {
 			continue
 		}
 		request, q := s.newRequest(), run.UndoRequest{}
-		q.Force, q.IsSticky = flags == " --force", flags == " --sticky"
+		q.Force = flags == " --force"
 		if flags == " --dry-run" {
 			s.setFlag(request, "--plan", "")
 		}
 		l = s.load(request)
-		if end := request.RunUndo(t.Context(), l, silence{}, q); end.Refused != nil || end.Unwritten != nil {
+		end := request.RunUndo(t.Context(), l, silence{}, q)
+		if l.Report.Undo == nil || end.Unwritten != nil { // an undo that restores nothing fails, but has a report
 			t.Fatal(end.Refused, end.Unwritten)
 		}
 	}
@@ -68,7 +69,6 @@ func TestAnUndoOfNothingNamesTheEarlierRun(t *testing.T) {
 	for _, c := range []story{
 		{"the last run has only retried a reload", retried + "undo", advice},
 		{"a preview", retried + "undo --dry-run", advice + " after this undo"},
-		{"--sticky", retried + "undo --sticky", advice + ", with --sticky"},
 		{"--force", "conf=a | conf=a lasting | undo --force", advice + ", without --force"},
 		{"the second undo restores the release", retried + "undo | undo", ""},
 		{"there is no earlier run", "lasting | undo", ""},

@@ -16,7 +16,6 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/run"
 	"github.com/settle-cm/settle/cmd/internal/run/lockout"
 	"github.com/settle-cm/settle/cmd/internal/run/scope"
-	"github.com/settle-cm/settle/cmd/internal/run/undo"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/engine"
@@ -61,12 +60,12 @@ type site struct {
 	dir string
 }
 
-// undoSticky runs settle undo --sticky on the manifest of the last apply, and returns the result as apply does.
+// undoSticky runs settle undo on the manifest of the last apply, and returns the result as apply does.
 func (s site) undoSticky() string {
 	s.t.Helper()
 	request := s.newRequest()
 	l := s.load(request)
-	end := request.RunUndo(s.t.Context(), l, silence{}, run.UndoRequest{Order: undo.Order{IsSticky: true}})
+	end := request.RunUndo(s.t.Context(), l, silence{}, run.UndoRequest{})
 	if end.Refused != nil || end.Unwritten != nil {
 		s.t.Fatal(end.Refused, end.Unwritten, l.Report.Problems)
 	}
@@ -90,7 +89,7 @@ func (s site) apply(words string) string {
 			s.setFlag(request, name, value)
 		}
 	}
-	if err := os.WriteFile(s.locateManifest(), []byte("edition: 3\nname: site\nprune: true\n"+declared+resources), 0o600); err != nil {
+	if err := os.WriteFile(s.locateManifest(), []byte("name: site\nprune: true\n"+declared+resources), 0o600); err != nil {
 		s.t.Fatal(err)
 	}
 	l := s.load(request)

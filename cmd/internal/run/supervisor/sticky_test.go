@@ -5,10 +5,10 @@ import "testing"
 // No check detects that the second release of these histories is faulty. Applying that release once more therefore shows
 // whether the hold has ended.
 const (
-	released = "site conf=good1 motd=a | site conf=good2 motd=b | undo --sticky | "
+	released = "site conf=good1 motd=a | site conf=good2 motd=b | undo | "
 	repeated = " | site conf=good2 motd=b"
-	deployed = "site conf=good deploy=v1 | site conf=good deploy=v2 | undo --sticky | "
-	pruned   = "site conf=good extra=a | site conf=good | undo --sticky | "
+	deployed = "site conf=good deploy=v1 | site conf=good deploy=v2 | undo | "
+	pruned   = "site conf=good extra=a | site conf=good | undo | "
 	mistyped = released + "conf=typo motd=a picky=false --again"
 
 	stillHeld = "conf=good1 motd=a; held file#conf, file#motd"
@@ -46,7 +46,7 @@ func TestWhatKeepsAStickyHold(t *testing.T) {
 		{"a fix that is rolled back", released + "site conf=bad motd=b --again" + repeated, stillHeld},
 		{"an again that has had its retry", released + "site conf=bad motd=b again=1 | site conf=good2 motd=b again=1", stillHeld},
 		{
-			"an again that was raised before the undo", "site conf=good1 | site conf=good2 again=1 | undo --sticky | site conf=good2 again=1",
+			"an again that was raised before the undo", "site conf=good1 | site conf=good2 again=1 | undo | site conf=good2 again=1",
 			"conf=good1; held file#conf",
 		},
 		{

@@ -19,7 +19,7 @@ func tellStories(t *testing.T, stories []story) {
 			t.Parallel()
 			s, got := site{t, t.TempDir()}, ""
 			for words := range strings.SplitSeq(c.applies, " | ") {
-				if words == "undo --sticky" {
+				if words == "undo" {
 					got = s.undoSticky()
 				} else {
 					got = s.apply(words)

@@ -16,7 +16,6 @@ var causes = []struct {
 	order undo.Order // bySite, unless it is given
 	added []change
 	edit  func(*model.Manifest)
-	waits bool // a fact is unread
 	want  bool
 }{
 	{name: "an edit elsewhere keeps the hold", added: []change{motd}},
@@ -24,15 +23,22 @@ var causes = []struct {
 	{name: "turning the check off ends the hold", edit: func(m *model.Manifest) { m.Checks = m.Checks[1:] }, want: true},
 	{name: "an edit of another check keeps the hold", edit: func(m *model.Manifest) { m.Checks[1].Sum = "patient" }},
 	{name: "a check that waits for a fact keeps the hold", edit: func(m *model.Manifest) { m.Checks[0].Sum = "" }},
-	{name: "a check whose name waits for a fact keeps the hold", edit: func(m *model.Manifest) { m.Checks = m.Checks[1:] }, waits: true},
-	{name: "a new connected command ends the hold", added: []change{{id: "exec#mkdir", requires: "path#conf"}}, want: true},
+	{name: "a check whose name waits for a fact keeps the hold", edit: hideCheck},
+	{name: "a new dependent keeps the hold", added: []change{{id: "exec#mkdir", requires: "path#conf"}}},
 	{name: "a higher again ends the hold", edit: func(m *model.Manifest) { m.Again++ }, want: true},
 	{name: "a lower again keeps the hold", edit: func(m *model.Manifest) { m.Again-- }},
-	{name: "a person has chosen settle undo, which no commit overrules", order: undo.Order{Force: true}, edit: func(m *model.Manifest) { m.Again++ }},
+	{name: "after settle undo, an edit of the check keeps the hold", order: undo.Order{Force: true}, edit: func(m *model.Manifest) { m.Checks = nil }},
 	{
 		name: "a timer does not try a lock-out again", edit: func(m *model.Manifest) { m.Again++ },
 		order: undo.Order{IsAutomatic: true, Worse: []string{"check:site"}, Login: "ann", Detection: undo.DetectByLogin},
 	},
+}
+
+// hideCheck replaces check:site by a resource whose existence depends on an unread fact.
+func hideCheck(m *model.Manifest) {
+	m.Checks = m.Checks[1:]
+	m.Order = append(m.Order, len(m.Resources))
+	m.Resources = append(m.Resources, model.Resource{Ref: model.Ref{Type: "role", Name: "main"}, Spec: &model.Waiting{Decides: true}})
 }
 
 var bySite = undo.Order{IsAutomatic: true, Worse: []string{"check:site"}}
@@ -68,7 +74,8 @@ func TestAHoldEndsWhenItsCauseMayBeGone(t *testing.T) {
 			if c.edit != nil {
 				c.edit(whole)
 			}
-			reason := review(hold, undo.ReviewInput{Whole: whole, IsComplete: !c.waits}, changes, nil)
+			hold.Again = nil // TestWhenAStickyHoldEnds covers it
+			reason := review(hold, whole, undo.ReviewInput{IsComplete: true}, changes, nil)
 			expect(t, "the hold ends", reason != "", c.want)
 		})
 	}
@@ -82,12 +89,12 @@ func TestTheCauseOfAHoldOfTwoUndos(t *testing.T) {
 		order  undo.Order
 		want   string
 	}{
-		{"each of two checks can end it", motd, byMail, "check:mail check:site"},
+		{"each of two checks can end it", corrected, byMail, "check:mail check:site"},
 		{"an undo that has left all adds nothing", migrate, byMail, "check:site"},
-		{"after settle undo, no check can", motd, undo.Order{}, ""},
+		{"after settle undo, no check can", corrected, undo.Order{}, ""},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			m, whole := newMachine(t), declareChecked("first", []change{conf, c.second})
+			m, whole := newMachine(t), declareChecked("first", []change{conf})
 			m.apply(conf)
 			m.undoWithin(whole, bySite)
 			m.apply(c.second)

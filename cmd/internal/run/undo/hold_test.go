@@ -1,7 +1,6 @@
 package undo_test
 
 import (
-	"maps"
 	"slices"
 	"strings"
 	"testing"
@@ -30,16 +29,17 @@ func TestWhenAHoldHasToLearnTheChangeAnew(t *testing.T) {
 			m.end(m.act(m.nameRun(0), c.stopped...), undo.VerdictNone)
 			m.apply(c.last...)
 			m.notes = c.notes
-			m.undo(undo.Order{})
+			m.undoWithin(declareChecked("first", c.last), undo.Order{Worse: bySite.Worse})
 			hold := m.readHold()
 			expect(t, "the sum of the change is unknown", hold.Changes["path#conf"] == "", c.want)
 
 			changes := slices.DeleteFunc(slices.Concat(c.stopped, c.last), func(c change) bool { return c.id != "path#conf" })
 			changes = changes[len(changes)-1:]
 			changes[0].from = "another diff"
-			whole := declare("first", changes)
-			isLifted := review(hold, undo.ReviewInput{Whole: whole}, changes, nil) != ""
-			expect(t, "another diff of the same manifest ends the hold", isLifted, !c.want)
+			whole, findings := declare("first", changes), undo.Findings{}
+			hold.Assess(findings, whole, whole, plan(whole, changes, nil))
+			fixed, _ := hold.SplitByFix(undo.ReviewInput{Checkout: newCheckout(declare("first", slices.Concat(c.stopped, c.last))), IsSelected: selectAll, Findings: findings})
+			expect(t, "another diff of the same manifest is another version", fixed != nil, !c.want)
 			expect(t, "the sum is known afterwards", hold.Changes["path#conf"] != "", true)
 		})
 	}
@@ -73,17 +73,19 @@ func TestAGoalTellsACorrectionFromAWriteToTheObject(t *testing.T) {
 			planned := (&change{id: name, from: "another", to: "diff"}).check()
 			planned.Reversal.Goal = c.goal
 			hold := m.readHold()
-			outlook := undo.ReviewInput{Whole: whole, Part: whole, Planned: []model.Result{planned}, Edits: hold.FindEdits(whole, digester)}
-			expect(t, "the hold ends", hold.Review(outlook) != "", c.want)
+			o := undo.ReviewInput{Checkout: newCheckout(whole), IsSelected: selectAll, Findings: undo.Findings{}}
+			hold.Assess(o.Findings, whole, whole, []model.Result{planned})
+			expect(t, "the hold ends", hold.Review(o) != "", c.want)
 		})
 	}
 }
 
-func listHeld(h *undo.Hold) string {
-	if h == nil {
-		return ""
+func listHeld(holds ...*undo.Hold) string {
+	var ids []string
+	for _, h := range holds {
+		ids = append(ids, h.ListHeld()...)
 	}
-	return strings.Join(slices.Concat(h.ListChanged(), slices.Sorted(maps.Keys(h.Removals))), " ")
+	return strings.Join(ids, " ")
 }
 
 func TestWhatAHoldHas(t *testing.T) {
@@ -97,7 +99,7 @@ func TestWhatAHoldHas(t *testing.T) {
 		{name: "not the start of a service that ran before the run", runs: [][]change{{conf, cluster, worker}}, want: "path#conf unit#worker"},
 		{name: "not what has stayed", runs: [][]change{{schema, migrate, motd}}, want: "path#motd"},
 		{name: "nothing, when nothing has gone back", runs: [][]change{{schema, migrate}}},
-		{name: "the changes of several undone runs", runs: [][]change{{motd}, {removal}}, want: "path#motd path#conf"},
+		{name: "the changes of several undone runs", runs: [][]change{{motd}, {removal}}, want: "path#conf path#motd"},
 		{
 			name: "the removals that have left the manifest together with an undone one", runs: [][]change{{removal}},
 			waiting: []string{"user#app"}, want: "path#conf user#app",
@@ -116,10 +118,10 @@ func TestWhatAHoldHas(t *testing.T) {
 				_, err := undo.Run(t.Context(), m.findNext(false), undo.Order{}, opts)
 				m.must(err)
 			}
-			hold := m.readHold()
-			expect(t, "the held ids", listHeld(hold), c.want)
-			if hold != nil {
-				expect(t, "the run that it names", hold.Run, newest)
+			holds := m.readHolds()
+			expect(t, "the held ids", listHeld(holds...), c.want)
+			if len(holds) > 0 {
+				expect(t, "the run that the first hold names", holds[0].Run, newest)
 			}
 		})
 	}
@@ -139,8 +141,8 @@ func TestTheHoldOfALockOutFollowsItsObjects(t *testing.T) {
 	m := newMachine(t)
 	m.apply(change{id: "path#pam", from: "old", to: "new", isGate: true}, motd)
 	m.undo(lockOut)
-	m.apply(conf)
-	m.undo(automatic) // a later undo must not make it an ordinary hold
+	m.apply(conf, motd)
+	m.undo(automatic) // a later undo of one of its resources must not make it an ordinary hold
 	hold := m.readHold()
 	expect(t, "a timer might miss the lock-out", hold.IsUndetectableWith(undo.DetectFromConfig), true)
 	expect(t, "a run over ssh might miss it", hold.IsUndetectableWith(undo.DetectByLogin), false)

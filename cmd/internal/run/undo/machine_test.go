@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"crypto/sha256"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
@@ -13,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/settle-cm/settle/cmd/internal/checkout"
 	"github.com/settle-cm/settle/cmd/internal/run/lockout"
 	"github.com/settle-cm/settle/cmd/internal/run/undo"
 	"github.com/settle-cm/settle/model"
@@ -26,7 +26,6 @@ type change struct {
 	from, to string // the values of its object; with "" that is absent. Without both, the resource has no object
 	object   string // the id of another resource, whose object it changes
 	part     string
-	instance string // the properties of the role's instance that declares it; "" if the manifest declares it
 
 	requires, subscribes, pins string // ids, separated by spaces
 
@@ -62,7 +61,6 @@ type machine struct {
 	journal *journal.Journal
 	runs    int
 	secrets []string
-	checks  []model.Check // of its manifests
 
 	readFree func() int64 // the free space of the disk; nil if that is not known
 	told     []string     // the notes of the resources that have acted
@@ -170,6 +168,11 @@ func digestOf(text string) model.Digest {
 
 var digester = undo.NewDigester([]byte("the key of the state"))
 
+// newCheckout returns the Checkout of a manifest that is not in git.
+func newCheckout(whole *model.Manifest) *undo.Checkout {
+	return undo.NewCheckout(whole, digester, func() checkout.Sums { return checkout.Sums{} })
+}
+
 // declare returns the manifest of some changes. A resource comes after those that it names.
 func declare(hash string, changes []change) *model.Manifest {
 	m := &model.Manifest{Hash: hash, Digests: model.ManifestDigests{Text: digestOf(hash)}}
@@ -180,13 +183,7 @@ func declare(hash string, changes []change) *model.Manifest {
 		if ref.Type == model.ObjectCommand { // c.to is the effect of the command, not a declared value
 			values = digestOf(c.id)
 		}
-		r.Digests = model.ResourceDigests{Values: values, Inputs: values}
-		if c.instance != "" {
-			r.Instances = []string{"role#main"}
-			r.Role = &model.RoleInstance{ID: "role#main"}
-			m.Digests.Instances = map[string]model.Digest{"role#main": digestOf(c.instance)}
-			r.Digests.Inputs = digestOf(c.instance)
-		}
+		r.Unevaluated, r.Digests.Values = values, values
 		if c.subject().Kind == model.ObjectUnit {
 			r.Footprint.Switches = []model.Subject{c.subject()}
 		}
@@ -254,8 +251,9 @@ func (m *machine) newRecorder(run string, manifest *model.Manifest) *undo.Record
 		WasRunning: func(id string) bool { return id == "unit#cluster" },
 		Current:    func() (*model.Manifest, []string) { return manifest, m.secrets },
 
-		ReadHold: m.state.ReadHold,
-		Digester: func() undo.Digester { return digester },
+		ReadHold:    m.state.ReadHold,
+		Digester:    func() undo.Digester { return digester },
+		Fingerprint: func(_ context.Context, ids ...string) *undo.Release { return newCheckout(manifest).Fingerprint(ids...) },
 		ReadFreeSpace: func(string) (int64, bool) {
 			if m.readFree == nil {
 				return 0, false
@@ -279,7 +277,6 @@ func (m *machine) act(run string, changes ...change) *undo.Recorder {
 		}
 	}
 	ctx, manifest := m.t.Context(), declare("first", changes)
-	manifest.Checks = m.checks
 	recorder := m.newRecorder(run, manifest)
 	for n, c := range changes {
 		if c.isIdle {
@@ -341,12 +338,16 @@ func (m *machine) undo(order undo.Order) undo.Result {
 	return result
 }
 
-// readHold returns all holds joined, as settle 0.5 reads them, or nil.
-func (m *machine) readHold() (joined *undo.Hold) {
-	if text := m.state.ReadHold(); text != nil {
-		m.must(json.Unmarshal(text, &joined))
+func (m *machine) readHolds() undo.Holds { return undo.DecodeHolds(m.state.ReadHold()) }
+
+// readHold returns the only hold, or nil.
+func (m *machine) readHold() *undo.Hold {
+	m.t.Helper()
+	holds := m.readHolds()
+	if len(holds) > 1 {
+		m.t.Fatalf("the state has %d holds", len(holds))
 	}
-	return joined
+	return append(holds, nil)[0]
 }
 
 // tell returns the steps that have acted, in their order, and then what has stayed.

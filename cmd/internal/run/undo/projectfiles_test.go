@@ -29,7 +29,7 @@ func declareCheckout(t *testing.T, changes []change, content string) *model.Mani
 			t.Fatal(err)
 		}
 	}
-	m := declare("first", changes)
+	m := declareChecked("first", changes)
 	m.Dir = filepath.Join(top, "infra")
 	m.Resources[0].Spec = withFile{path: path}
 	return m
@@ -37,7 +37,6 @@ func declareCheckout(t *testing.T, changes []change, content string) *model.Mani
 
 func TestWhenAFileOfTheProjectEndsAHold(t *testing.T) {
 	dependent := change{id: "path#copy", from: "old", to: "new", requires: conf.id}
-	type statuses = map[string]model.Status
 	for _, c := range []struct {
 		name     string
 		content  string
@@ -47,18 +46,19 @@ func TestWhenAFileOfTheProjectEndsAHold(t *testing.T) {
 	}{
 		{name: "another checkout has the same content", content: "bad", first: conf},
 		{name: "the content is new, and the plan reads the same", content: "good", first: conf, want: true},
-		{name: "the program refuses the new content", content: "good", first: conf, statuses: statuses{conf.id: model.Failed}},
 		{name: "the file is missing, and nothing is due", first: conf, statuses: statuses{conf.id: model.Stable, dependent.id: model.Stable}},
 		{name: "the file is missing, and a value is edited", first: corrected, want: true},
-		{name: "the file is missing, and an independent resource is corrected", first: conf, statuses: statuses{motd.id: model.Stable}, want: true},
+		{name: "the file is missing, and another held resource needs no change", first: conf, statuses: statuses{motd.id: model.Stable}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			m, undone := newMachine(t), []change{conf, dependent, motd}
 			m.apply(undone...)
-			m.undo(undo.Order{})
+			held := declareCheckout(t, undone, "bad")
+			m.undoWithin(held, bySite)
 			hold := m.readHold()
+			hold.Release = newCheckout(held).Fingerprint(hold.ListChanged()...)
 			ends := func(changes []change, content string, planned statuses) bool {
-				return review(hold, undo.ReviewInput{Whole: declareCheckout(t, changes, content), IsComplete: true}, changes, planned) != ""
+				return review(hold, declareCheckout(t, changes, content), undo.ReviewInput{IsComplete: true}, changes, planned) != ""
 			}
 			expect(t, "the held content ends the hold", ends(undone, "bad", nil), false)
 			expect(t, "the hold ends", ends([]change{c.first, dependent, motd}, c.content, c.statuses), c.want)

@@ -12,7 +12,6 @@ func TestWhenAStickyHoldEnds(t *testing.T) {
 		isIdle    = "no held resource needs a change"
 		isRetried = "the key again was increased"
 	)
-	type statuses = map[string]model.Status
 	both, deploy := []change{conf, motd}, change{id: "exec#deploy", from: "v1", to: "v2"}
 	for _, c := range []struct {
 		name         string
@@ -44,10 +43,10 @@ func TestWhenAStickyHoldEnds(t *testing.T) {
 			t.Parallel()
 			m := newMachine(t)
 			m.apply(c.undone...)
-			m.undo(undo.Order{IsSticky: true})
+			m.undo(undo.Order{})
 			hold, whole := m.readHold(), declare("second", c.next)
 			hold.Again, whole.Again = c.heldAgain, c.again
-			expect(t, "the reason", review(hold, undo.ReviewInput{Whole: whole, IsComplete: !c.waits}, c.next, c.statuses), c.want)
+			expect(t, "the reason", review(hold, whole, undo.ReviewInput{IsComplete: !c.waits}, c.next, c.statuses), c.want)
 		})
 	}
 }
@@ -56,20 +55,19 @@ func TestAMissingProjectFileKeepsAStickyHold(t *testing.T) {
 	for content, ends := range map[string]bool{"": false, "good": true} {
 		m, changes := newMachine(t), []change{conf}
 		m.apply(changes...)
-		m.undo(undo.Order{IsSticky: true})
-		input := undo.ReviewInput{Whole: declareCheckout(t, changes, content), IsComplete: true}
-		reason := review(m.readHold(), input, changes, map[string]model.Status{conf.id: model.Stable})
+		m.undo(undo.Order{})
+		reason := review(m.readHold(), declareCheckout(t, changes, content), undo.ReviewInput{IsComplete: true}, changes, map[string]model.Status{conf.id: model.Stable})
 		expect(t, "the hold ends with the content "+content, reason != "", ends)
 	}
 }
 
 // A change of an unedited dependency can make a held resource need a change, so it must not count as stable.
 func TestOnlyAStickyHoldPlansEveryDependency(t *testing.T) {
-	for _, isSticky := range []bool{false, true} {
+	for _, order := range []undo.Order{bySite, {}} {
 		m, changes := newMachine(t), []change{idle(tuning), tunedRelease}
 		m.apply(changes...)
-		m.undo(undo.Order{IsSticky: isSticky})
-		hold, whole := m.readHold(), declare("first", changes)
-		expect(t, "the dependency is planned", hold.IsWorthPlanning(hold.FindEdits(whole, digester), &whole.Resources[0]), isSticky)
+		whole := declareChecked("first", changes)
+		m.undoWithin(whole, order)
+		expect(t, "the dependency is planned", m.readHold().IsWorthPlanning(&whole.Resources[0]), !order.IsAutomatic)
 	}
 }
