@@ -27,7 +27,12 @@ func TestWhichSumsOfInputsChange(t *testing.T) {
 		{"an untracked file", "src/**", "touch 'src/new \"a\"\nb'", "present"},
 		{"an ignored file", "src/**", "touch src/a.o", ""},
 		{"another file", "src/*.c", "touch src/README src.c" + commit, ""},
-		{"a hidden file", "src/**", "echo 1 >src/.hidden" + commit, ""},
+		{"a hidden file", "src/**", "echo 1 >src/.hidden" + commit, "unlisted"},
+		{"an uncommitted edit of a hidden file", "src/**", "echo 1 >src/.hidden", "unlisted"},
+		{"an untracked hidden file", "src/**", "touch src/.new", ""},
+		{"a hidden file beside another pattern", "src/*", "echo 1 >src/.hidden" + commit, ""},
+		{"an execute bit", "src/**", "chmod +x src/a.c" + commit, "unlisted"},
+		{"an uncommitted execute bit", "src/a.c", "chmod +x src/a.c", "unlisted"},
 		{"a hidden file that the pattern names", "src/**/.*", "echo 1 >src/.hidden" + commit, all},
 		{"a name that looks like a pattern", "src/[id].c", "echo 1 >'src/[id].c'" + commit, all},
 		{"a hidden file in a directory", "src", "echo 1 >src/.hidden" + commit, all},
@@ -56,6 +61,7 @@ func TestWhichSumsOfInputsChange(t *testing.T) {
 			after := sumAfter(c.edit)
 			for name, differs := range map[string]bool{
 				"committed": before.Committed != after.Committed, "tracked": before.Tracked != after.Tracked, "present": before.Present != after.Present,
+				"unlisted": before.Unlisted != after.Unlisted,
 			} {
 				if differs != strings.Contains(c.want, name) {
 					t.Errorf("the sum %q differs: %v", name, differs)

@@ -20,6 +20,7 @@ func (w web) isolateBuild(t *testing.T) {
 	t.Helper()
 	const (
 		apply    = "settle apply --strict; cat /opt/settle-app/built/current/seen"
+		retry    = "settle apply --again --strict; cat /opt/settle-app/built/current/seen"
 		readable = "every user can read what it has written"
 		kept     = "the build is kept"
 	)
@@ -35,7 +36,7 @@ func (w web) isolateBuild(t *testing.T) {
 	w.expect(t, apply, 0, "with a build", "!with a migration", "!"+readable, "!{} →", "build saw ,.")
 	w.expect(t, "settle undo --yes; cat /opt/settle-app/built/current/seen", 0, "build saw first,.")
 	declare("second", "build_environment: {API: one}")
-	w.expect(t, apply, 0, "build saw ,one.")
+	w.expect(t, retry, 0, "build saw ,one.")
 	declare("third", "build_environment: {API: one}")
 	w.expect(t, apply, 0, "!with a build", "!"+kept)
 	declare("third", "build_environment: {API: two}")
@@ -47,7 +48,7 @@ func (w web) isolateBuild(t *testing.T) {
 	w.expect(t, apply, 0, "build_environment is removed", "build saw third,.")
 	w.expect(t, "settle undo --yes; cat /opt/settle-app/built/current/seen", 0, "build saw ,three.")
 	declare("fourth", "build_environment: {API: three}")
-	w.expect(t, apply, 0, "!"+kept)
+	w.expect(t, retry, 0, "!"+kept)
 	declare("fourth", "")
 	w.expect(t, apply, 0, kept, "build saw third,.")
 }
@@ -103,11 +104,11 @@ echo "127.0.0.1 $(cat /etc/ssh/ssh_host_ed25519_key.pub)" >known_hosts`, 0)
 	t.Log("the hold of an undone release outlasts an apply while git is away")
 	w.expect(t, `sed -i 's/sleep infinity/sleep 9999/' settle.yaml; settle apply --strict; settle undo --yes
 systemctl stop app-private; mv /home/forge/code.git /home/forge/away; settle apply || mv /home/forge/away /home/forge/code.git`, 0,
-		"app_version#private would repeat", "service#app-private was down, and was started with the version that the host has")
+		"held since settle undo", "service#app-private was down, and was started with the version that the host has")
 	w.expect(t, "systemctl status app-private", 0, "sleep infinity", "!sleep 9999")
-	w.expect(t, "settle apply", 1, "app_version#private would repeat")
+	w.expect(t, "settle apply", 1, "held since settle undo")
 
-	w.expect(t, "sed -i 's/, command: sleep 9999//' settle.yaml; settle apply", 0, "app-private.service cannot run without command")
+	w.expect(t, "sed -i 's/, command: sleep 9999//' settle.yaml; settle apply --again", 0, "app-private.service cannot run without command")
 }
 
 func (w web) passPatience(t *testing.T) {

@@ -110,12 +110,15 @@ func (p project) updateAppRoles(t *testing.T) {
 	p.replaceAppRoles(t, released)
 	const steps = "build: echo build >>~/log, migrate: 'echo migrate >>~/log; test $USER = good'"
 	p.declare(t, "app: [good: {code: {url: /srv/git/good}, command: sleep infinity, "+steps+"}, bad: {code: {url: /srv/git/good}, "+steps+"}]")
-	const show = "cat /var/lib/app-good/log /var/lib/app-bad/log; readlink /opt/settle-app/good/version; systemctl show -p InvocationID,ActiveState app-good"
+	const show = "cat /var/lib/app-good/log; readlink /opt/settle-app/good/version; systemctl show -p InvocationID,ActiveState app-good"
 	p.expect(t, commitAll+"commit /srv/git/good; settle apply", 1, "is now held")
-	before := p.expect(t, show, 0, "build\nmigrate\nbuild\nmigrate\n", "ActiveState=active")
+	before := p.expect(t, show, 0, "build\nmigrate\n", "ActiveState=active")
 
 	p.replaceAppRoles(t, os.DirFS("../../internal/catalogue/roles"))
-	p.expect(t, "settle apply", 1, "held: app_version#bad", "!ends, because", "!was fetched from")
+	t.Log("the update edits the held resource, so the migration is retried once")
+	p.expect(t, "settle apply", 1, "ends, because app_version#bad has changed", "is now held", "!was fetched from")
+	p.expect(t, "settle apply", 1, "held: app_version#bad", "!ends, because")
+	p.expect(t, "echo $(cat /var/lib/app-bad/log).", 0, "build migrate migrate.")
 	if after := p.expect(t, show, 0); after != before {
 		t.Errorf("after the update:\n%s\nbefore:\n%s", after, before)
 	}

@@ -92,7 +92,7 @@ func (p project) keepGoodBuilds(t *testing.T) {
 	}
 	first, second, undone := release("first", "settle apply"), release("second", "settle apply"), ""
 	for _, text := range []string{"3", "4", "5", "6", "7"} {
-		undone = release(text, "settle apply --again; settle undo --yes --sticky")
+		undone = release(text, "settle apply --again; settle undo --yes")
 	}
 	bad := release("bad", "! settle apply --again")
 	p.expect(t, list, 0, "unused  "+bad+"undone  "+undone, "running "+second+"kept    "+first)
@@ -137,7 +137,7 @@ func (p project) changeFormOfCode(t *testing.T) {
 	p.expect(t, "echo 'echo it runs' >program-1; settle apply --strict; settle-app form ./program-1", 0, " → artifact ", "it runs")
 	p.expect(t, "settle undo --yes"+list, 0, "\nof-git\n")
 	declare("file: program-1, name: program")
-	p.expect(t, "settle apply --strict"+list, 0, "\nprogram\n")
+	p.expect(t, "settle apply --again --strict"+list, 0, "\nprogram\n")
 	declare("file: program-1, name: renamed")
 	p.expect(t, "settle apply --strict"+list, 0, "has another name or strip", "\nrenamed\n")
 	declare("url: /srv/git/form")
@@ -146,7 +146,7 @@ func (p project) changeFormOfCode(t *testing.T) {
 
 	t.Log("a zip archive stays whole if one of its names is that of a jar")
 	declare("file: s.zip, name: shop")
-	p.expect(t, "python3 -m zipfile -c s.zip program-1; settle apply --strict"+list, 0, "\nprogram-1\n")
+	p.expect(t, "python3 -m zipfile -c s.zip program-1; settle apply --again --strict"+list, 0, "\nprogram-1\n")
 	declare("file: s.jar, name: shop")
 	p.expect(t, "mv s.zip s.jar; settle apply --strict"+list, 0, "\nshop\n")
 
@@ -198,10 +198,10 @@ func (p project) downloadArtifacts(t *testing.T) {
 	second := release("second", strings.NewReplacer(".gz", ".gz?a=b/c", `headers: {Authorization: "Bearer ${var.token}"}`, "username: ana\n            password: ${var.token}"))
 	p.expect(t, "settle plan --out plan.json; settle apply --plan plan.json; "+apply, 0, "artifact "+first+" → "+second+" (shop-1.4.tar.gz)", "\nsecond\n")
 	p.expect(t, "rm -r private; settle undo --yes; cat /opt/settle-app/private/current/top/version", 0, "\nfirst\n", "!not undone")
-	p.expect(t, "settle apply", 1, "app_version#private", "would repeat")
+	p.expect(t, "settle apply", 1, "app_version#private", "held since settle undo")
 
 	release("third", strings.NewReplacer())
-	p.expect(t, "echo more >>private/shop-1.4.tar.gz; settle apply || cat /opt/settle-app/private/current/top/version", 0, "download failed: sha256 is", "\nfirst\n")
+	p.expect(t, "echo more >>private/shop-1.4.tar.gz; settle apply --again || cat /opt/settle-app/private/current/top/version", 0, "download failed: sha256 is", "\nfirst\n")
 }
 
 func (p project) rollBackDownloads(t *testing.T) {

@@ -85,8 +85,12 @@ systemctl is-active app-wiki; cat /opt/settle-app/wiki/version/environment`, 0, 
 settle apply --strict; `+show, 0, `TEXT="second"`, "touch ~/building")
 	w.expect(t, "mv /srv/git/wiki /srv/git/gone; settle undo --yes; "+show, 0, `TEXT="first"`, "\ntrue\n", "not undone: app#wiki: the migration")
 
+	// After settle undo, a new commit on the branch needs --again.
+	w.expect(t, commit+`mv /srv/git/gone /srv/git/wiki; commit ': fix' true; settle apply`, 1, "held since settle undo", "!with a build")
+	w.expect(t, "settle apply --again; "+show, 0, "ends, because --again was given", ": fix")
+
 	// Only the last five builds stay. Another build of a commit repeats no migration.
-	w.expect(t, commit+`mv /srv/git/gone /srv/git/wiki; for n in 5 6 7 8; do commit ": $n" true; settle apply -q --only app_version#wiki; done
+	w.expect(t, commit+`for n in 5 6 7 8; do commit ": $n" true; settle apply -q --only app_version#wiki; done
 rm /var/lib/app-wiki/runs; sed -i 's/sh build/sh -e build/' settle.yaml; settle apply; test ! -e /var/lib/app-wiki/runs; ls /opt/settle-app/wiki/commits | wc -l
 rm -r /opt/settle-app/wiki/migrated; settle apply; test -e /var/lib/app-wiki/runs`, 0, "with a build", "\n5\n", "with a migration")
 }

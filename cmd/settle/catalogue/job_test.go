@@ -49,7 +49,7 @@ trap 'rm /usr/sbin/date' EXIT
 	p.declare(t, "job: [new: {command: exit 1, schedule: 2199-01-01}]")
 	p.expect(t, "settle apply; "+ranLongAgo+"settle undo --yes"+await+"; settle check", 1, "early", "!exit-code", "1 fault", "run:held")
 	p.declare(t, "job: [new: {command: exit 0, schedule: monthly, cwd: /missing}]")
-	p.expect(t, "settle apply; systemctl start job-new || settle check", 1, "the job new cannot start")
+	p.expect(t, "settle apply --again; systemctl start job-new || settle check", 1, "the job new cannot start")
 	p.declare(t, "job: [new: {command: exit 0, schedule: monthly}]") // by default, systemd refuses a sixth start within ten seconds
 	p.expect(t, "settle apply; for start in 1 2 3 4 5 6; do systemctl start job-new; done", 0)
 	p.expect(t, "systemctl list-timers; ls /etc/systemd/system", 0, "job-new.timer", "!job-old")

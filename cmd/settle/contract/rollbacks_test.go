@@ -15,7 +15,7 @@ import (
 	"github.com/settle-cm/settle/testdata/tier"
 )
 
-// releaseProject is a script that writes a pipeline under `hold: release`. $BUILD has the properties that trigger the release.
+// releaseProject is a script that writes a pipeline. $BUILD has the properties that trigger the release.
 // The last line of ../stack is the live release, and ../log has what the last call did. The test and the check interrupt settle
 // if ../stop-test or ../stop-check exists.
 const releaseProject = `git init -q; mkdir src; echo v0 >src/page; echo dist >.gitignore; : >README; : >../stack; : >../log
@@ -31,9 +31,7 @@ case $v in *broken | "") exit 1 ;; esac
 echo pass $v >>../log
 END
 cat >settle.yaml <<END
-edition: 3
 name: shop
-hold: release
 defaults:
   exec: {provider: shell}
 checks:
@@ -60,7 +58,8 @@ git add -A; ` + commitAll
 
 // TestARolledBackReleaseStaysAway plays random commits, deployments, interruptions and undos, and checks three promises:
 //
-//  1. A release that was rolled back goes live again only after --again was given for it.
+//  1. A release that was rolled back goes live again only after --again was given for it. After a failed check, an edit of
+//     a file that refreshes the same reload also retries it, once.
 //  2. A rollback ends on a release that has passed its check. settle undo may exit 1 instead.
 //  3. --again deploys the good release that is checked out.
 //
@@ -79,7 +78,7 @@ func TestARolledBackReleaseStaysAway(t *testing.T) {
 			t.Parallel()
 			h := &releaseHistory{
 				buildHistory: buildHistory{t: t, command: triggers[seed%3], dir: t.TempDir(), random: rand.New(rand.NewPCG(seed, 11))},
-				commits:      []string{"v0"}, passed: map[string]bool{}, undone: map[string]bool{},
+				commits:      []string{"v0"}, passed: map[string]bool{}, undone: map[string]bool{}, failedWith: map[string][]string{},
 			}
 			h.mustRun("mkdir 0")
 			h.dir = filepath.Join(h.dir, "0")
@@ -102,6 +101,10 @@ type releaseHistory struct {
 	stack            []string // the deployments that are not rolled back
 	passed, undone   map[string]bool
 	calls, rollbacks int
+
+	setting      string              // the value in conf that is checked out
+	deployedWith []string            // the setting of each member of stack
+	failedWith   map[string][]string // the settings with which a release has failed its check
 }
 
 func (h *releaseHistory) head() string { return h.commits[len(h.commits)-1] }
@@ -116,11 +119,14 @@ func (h *releaseHistory) commit(release string) {
 // playEvent makes a random commit, which it usually deploys, or runs another command.
 func (h *releaseHistory) playEvent() {
 	next := fmt.Sprint("v", len(h.commits))
-	switch event := h.choose("", "", "-broken", "-broken", "-untested", "revert", "revert", "edit", "old build", "task", "undo", "undo"); event {
+	switch event := h.choose("", "", "-broken", "-broken", "-untested", "revert", "revert", "edit", "setting", "old build", "task", "undo", "undo"); event {
 	case "revert":
 		h.commit(h.commits[max(0, len(h.commits)-2)])
 	case "edit":
-		h.mustRun(h.choose("echo x >>README", fmt.Sprintf("sed -i 's/log=[0-9]*/log=%d/' settle.yaml", h.calls)) + "; " + commitAll)
+		h.mustRun("echo x >>README; " + commitAll)
+	case "setting":
+		h.setting += "1"
+		h.mustRun("sed -i 's/log=[0-9]*/log=" + h.setting + "/' settle.yaml; " + commitAll)
 	case "old build":
 		h.mustRun("echo " + h.live() + " >src/page")
 		h.call("task build", "")
@@ -150,9 +156,10 @@ func (h *releaseHistory) call(line, stop string) {
 	isAgain, confBefore := strings.HasSuffix(line, "--again"), h.read("../conf")
 	if isAgain {
 		delete(h.undone, h.head())
+		delete(h.failedWith, h.head())
 	}
 	h.mustRun(fmt.Sprintf("code=0; TOKEN=token-%d settle %s || code=$?; printf $code >../code", h.calls, line))
-	code, hasUndone := h.read("../code"), h.replayLog()
+	code, hasUndone := h.read("../code"), h.replayLog(line)
 	switch isDeployment := strings.HasPrefix(line, "apply") || strings.HasPrefix(line, "task deploy"); {
 	case !slices.Contains([]string{"0", "1", "130"}, code):
 		h.t.Fatalf("exit %s", code)
@@ -180,19 +187,30 @@ func (h *releaseHistory) checkUndo(code string, hasUndone bool, confBefore strin
 	}
 }
 
+// mayRetry reports whether a check has rolled the release back, and the setting differs from that of each such rollback.
+func (h *releaseHistory) mayRetry(release string) bool {
+	return h.failedWith[release] != nil && !slices.Contains(h.failedWith[release], h.setting)
+}
+
 // replayLog applies the log of the last call to the model, and reports whether an `undo` command has run.
-func (h *releaseHistory) replayLog() (hasUndone bool) {
+func (h *releaseHistory) replayLog(call string) (hasUndone bool) {
 	for line := range strings.Lines(h.read("../log")) {
 		switch verb, release, _ := strings.Cut(strings.TrimSpace(line), " "); {
 		case verb == "pass":
 			h.passed[release] = true
-		case verb == "deploy" && h.undone[release]:
+		case verb == "deploy" && h.undone[release] && !h.mayRetry(release):
 			h.t.Fatalf("promise 1: %s has returned", release)
 		case verb == "deploy":
-			h.stack = append(h.stack, release)
+			h.stack, h.deployedWith = append(h.stack, release), append(h.deployedWith, h.setting)
 		default:
 			h.undone[h.live()] = true
-			h.stack = h.stack[:len(h.stack)-1]
+			last := len(h.stack) - 1
+			if strings.HasPrefix(call, "undo") {
+				delete(h.failedWith, h.live())
+			} else {
+				h.failedWith[h.live()] = append(h.failedWith[h.live()], h.deployedWith[last])
+			}
+			h.stack, h.deployedWith = h.stack[:last], h.deployedWith[:last]
 			delete(h.undone, h.live())
 			h.rollbacks++
 			hasUndone = true

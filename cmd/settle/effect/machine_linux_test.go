@@ -18,6 +18,7 @@ printf 'HostName 127.0.0.1\nIdentityFile /root/effect\nKexAlgorithms curve25519-
 	t.Run("sudoers", h.testSudoers)
 	t.Run("firewall", h.testKeptRule) // before any login is known
 	t.Run("own", h.testOwn)
+	t.Run("held package", h.testHeldPackage)
 	t.Run("needs", h.testNeedsOfUnits)
 	t.Run("login", h.testClosedLogin)
 	t.Run("sshd", h.testSettings)

@@ -124,6 +124,7 @@ func TestAReportSaysWhatFailsNowAndWhatToDo(t *testing.T) {
 	nothing, held := report("apply", 1, nil), report("apply", 1, nil)
 	nothing.Undo = &model.UndoReport{Run: earlier, Stayed: pinned}
 	held.Held = &model.Held{Run: earlier, Resources: []string{"file#conf"}, Worse: []string{"check:site"}, Again: 3}
+	held.Held.Rule = model.HoldRelease
 
 	for _, c := range []struct {
 		name         string
@@ -140,7 +141,7 @@ func TestAReportSaysWhatFailsNowAndWhatToDo(t *testing.T) {
 		{"the rest has followed", undone(model.UndoReport{Broken: []string{"check:db"}}, site(model.CheckPassed)), "was rolled back too, because check:db failed", "next:"},
 		{"the check was edited", undone(model.UndoReport{}, edited), "check:site passes again in its former form", "failing"},
 		{"settle undo has done nothing", nothing, "nothing was undone of run " + earlier + "\nnot undone: file#code: it is pinned\nnext: settle undo --force", "no resources"},
-		{"a check has caused a hold", held, "which made check:site fail; correct the manifest and apply; if you have fixed the cause elsewhere, apply --again repeats the change. A timer repeats it after you write again: 3 in", "next:"},
+		{"a check has caused a hold", held, "which made check:site fail; settle tries again when the release or the check differs; if you have fixed the cause elsewhere, apply --again. In a job, again: 3 in", "next:"},
 	} {
 		got := string(Text([]model.Report{c.report}, Options{}))
 		if !strings.Contains(got, c.want) || strings.Contains(got, c.unsaid) {

@@ -67,10 +67,11 @@ func TestAnUndoOfNothingNamesTheEarlierRun(t *testing.T) {
 		advice  = "file#conf; to roll that run back, undo once more"
 	)
 	for _, c := range []story{
-		{"the last run has only retried a reload", retried + "undo", advice},
-		{"a preview", retried + "undo --dry-run", advice + " after this undo"},
+		{"the last run has only run a command without undo", "conf=a | conf=a lasting | undo", advice},
+		{"a preview", "conf=a | conf=a lasting | undo --dry-run", advice + " after this undo"},
 		{"--force", "conf=a | conf=a lasting | undo --force", advice + ", without --force"},
-		{"the second undo restores the release", retried + "undo | undo", ""},
+		{"a run that has only retried a reload is skipped", retried + "undo", ""},
+		{"a second undo does not skip that run again", retried + "undo | undo", advice},
 		{"there is no earlier run", "lasting | undo", ""},
 		{"the earlier run is undone already", "conf=a | undo | lasting | undo", ""},
 		{"the earlier run is pinned", "conf=a | conf=a migrate | undo", ""},

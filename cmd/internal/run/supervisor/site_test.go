@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -16,6 +17,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/run"
 	"github.com/settle-cm/settle/cmd/internal/run/lockout"
 	"github.com/settle-cm/settle/cmd/internal/run/scope"
+	"github.com/settle-cm/settle/cmd/internal/run/task"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/engine"
@@ -40,7 +42,17 @@ var declarations = map[string]string{
 	"lasting": "exec: [lasting: {command: 'true'}]",
 	"migrate": "exec: [migrate: {command: 'true', require: file#conf}]",
 	"mkdir":   "exec: [mkdir: {command: 'true', before: file#conf, undo: skip}]",
+
+	"web":     "exec: [web: {command: [sh, -c, 'true'], refreshonly: true, subscribe: [$V], undo: again}]",
+	"app":     "exec: [app: {command: [sh, -c, 'echo $V >>app'], unless: 'grep -qx $V app', undo: [sh, -c, '" + dropLine("app") + "']}]",
+	"api":     "exec: [api: {command: [sh, -c, 'echo $V >>api'], unless: 'grep -qx $V api', undo: [sh, -c, '" + dropLine("api") + "']}]",
+	"build":   "exec: [build: {command: 'true', inputs: [src], before: exec#app, undo: skip}]",
+	"private": "file: [conf: {path: conf, content: $V, backup: false}]",
+	"hidden":  "file: [extra: {path: extra, content: $V, backup: false}]",
 }
+
+// dropLine returns a command that deletes the last line of a file.
+func dropLine(name string) string { return "sed \\$d " + name + " >rest; mv rest " + name }
 
 // checks are the checks of these manifests.
 var checks = map[string]string{
@@ -50,6 +62,9 @@ var checks = map[string]string{
 	"alarm":     "site: {command: grep -q good conf, patience: 0, undo: false}",
 	"needs":     "site: {command: test -e extra, patience: 0}",
 	"wants":     "site: {command: grep -q $V conf, patience: 0}",
+	"patient":   "site: {command: grep -q good conf, patience: 1h}",
+	"live":      "site: {command: [sh, -c, '! grep -qs bad app api conf'], patience: 0}",
+	"serves":    "site: {command: [sh, -c, '! grep -qs bad app'], patience: 0, covers: exec#app}",
 	"same":      "same: {command: cmp conf extra, patience: 0}",
 	"alike":     "same: {command: cmp conf extra, patience: 0, undo: false}",
 }
@@ -60,16 +75,45 @@ type site struct {
 	dir string
 }
 
-// undoSticky runs settle undo on the manifest of the last apply, and returns the result as apply does.
-func (s site) undoSticky() string {
+// play runs one step of a story, and returns its result. A step is `sh SCRIPT`, `undo`, or the words for apply.
+func (s site) play(words string) string {
+	s.t.Helper()
+	if script, isScript := strings.CutPrefix(words, "sh "); isScript {
+		cmd := exec.Command("sh", "-ec", commitFunction+script)
+		cmd.Dir = s.dir
+		out, err := cmd.CombinedOutput()
+		if err != nil {
+			s.t.Fatalf("%s: %v\n%s", script, err, out)
+		}
+		return strings.TrimSpace(string(out))
+	}
+	if words == "undo" {
+		return s.undo()
+	}
+	return s.apply(words)
+}
+
+// commitFunction defines `commit FILE`, which commits an edit of that file.
+const commitFunction = `commit() { git init -q; echo '#' >>$1; git add $1; git -c user.name=a -c user.email=a@example.org commit -qm a; }; `
+
+// undo runs settle undo on the manifest of the last apply, and returns the result as apply does.
+func (s site) undo() string {
 	s.t.Helper()
 	request := s.newRequest()
 	l := s.load(request)
 	end := request.RunUndo(s.t.Context(), l, silence{}, run.UndoRequest{})
-	if end.Refused != nil || end.Unwritten != nil {
-		s.t.Fatal(end.Refused, end.Unwritten, l.Report.Problems)
+	if end.Unwritten != nil {
+		s.t.Fatal(end.Unwritten)
 	}
-	return s.tell(&l.Report)
+	told := s.tell(&l.Report)
+	switch {
+	case end.Refused == nil:
+	case strings.Contains(end.Refused.Err.Error(), "give --run"):
+		told += "; refused without --run"
+	default:
+		told += "; undo fails"
+	}
+	return told
 }
 
 // apply runs a manifest of some words, which may also be flags, and tells what has come of it.
@@ -93,7 +137,9 @@ func (s site) apply(words string) string {
 		s.t.Fatal(err)
 	}
 	l := s.load(request)
-	if end := request.Run(s.t.Context(), l, silence{}); end.Refused != nil || end.Unwritten != nil {
+	ctx, cancel := context.WithCancel(s.t.Context())
+	defer cancel()
+	if end := request.Run(ctx, l, impatience{cancel: cancel}); end.Refused != nil || end.Unwritten != nil {
 		s.t.Fatal(end.Refused, end.Unwritten, l.Report.Problems)
 	}
 	return s.tell(&l.Report)
@@ -102,7 +148,7 @@ func (s site) apply(words string) string {
 func (s site) locateManifest() string { return filepath.Join(s.dir, "settle.yaml") }
 
 func (s site) newRequest() *run.Request {
-	return &run.Request{Mode: mode.Apply, StateDir: filepath.Join(s.dir, "state"), Keep: 1}
+	return &run.Request{Mode: mode.Apply, StateDir: filepath.Join(s.dir, "state")}
 }
 
 func (s site) load(request *run.Request) *scope.Project {
@@ -120,6 +166,9 @@ func (s site) setFlag(request *run.Request, name, value string) {
 		request.Again = true
 	case "--only":
 		request.Selection.Only = []string{value}
+	case "--task":
+		request.Selection.Only = strings.Split(value, ",")
+		request.Task = task.New(request.Selection.Only, false)
 	case "--undo":
 		request.Undo = model.UndoMode(value)
 	case "--plan":
@@ -135,9 +184,9 @@ func (s site) setFlag(request *run.Request, name, value string) {
 // tell returns the files of the site with their content, and what the report says of checks, undo and hold.
 func (s site) tell(report *model.Report) string {
 	var parts []string
-	for _, name := range []string{"conf", "copy", "extra", "keys", "motd"} {
+	for _, name := range []string{"api", "app", "conf", "copy", "extra", "keys", "motd"} {
 		if text, err := os.ReadFile(filepath.Join(s.dir, name)); err == nil {
-			parts = append(parts, name+"="+string(text))
+			parts = append(parts, name+"="+strings.Join(strings.Fields(string(text)), ","))
 		}
 	}
 	told := strings.Join(parts, " ")
@@ -176,6 +225,18 @@ func (silence) Inform(string)                                         {}
 func (silence) Explain(string)                                        {}
 func (silence) PrintNotes()                                           {}
 func (silence) Insist(model.Problem)                                  {}
+
+// impatience interrupts a run as soon as it waits for a failed check.
+type impatience struct {
+	silence
+	cancel func()
+}
+
+func (i impatience) Inform(message string) {
+	if strings.HasPrefix(message, "waiting up to 1h") {
+		i.cancel()
+	}
+}
 
 // login stands in for ssh. It succeeds while the file keys has the key of ann, or the one that conf names.
 type login struct{ dir string }

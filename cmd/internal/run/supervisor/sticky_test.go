@@ -2,10 +2,11 @@ package supervisor_test
 
 import "testing"
 
-// No check detects that the second release of these histories is faulty. Applying that release once more therefore shows
-// whether the hold has ended.
+// No check detects that the second release of these histories is faulty. Applying a further release without --again
+// shows whether the hold has ended.
 const (
 	released = "site conf=good1 motd=a | site conf=good2 motd=b | undo | "
+	further  = " | site conf=good4 motd=c"
 	repeated = " | site conf=good2 motd=b"
 	deployed = "site conf=good deploy=v1 | site conf=good deploy=v2 | undo | "
 	pruned   = "site conf=good extra=a | site conf=good | undo | "
@@ -16,18 +17,22 @@ const (
 
 func TestWhatEndsAStickyHold(t *testing.T) {
 	tellStories(t, []story{
-		{"--again", released + "site conf=good3 motd=b --again" + repeated, "conf=good2 motd=b"},
-		{"a higher again", released + "site conf=good3 motd=b again=1" + repeated, "conf=good2 motd=b"},
-		{"a revert of all held resources", released + "site conf=good1 motd=a" + repeated, "conf=good2 motd=b"},
-		{"a deletion of all held resources", released + "site extra=a" + repeated, "conf=good2 motd=b"},
-		{"--again for a command", deployed + "site conf=good deploy=v3 --again | site conf=good deploy=v2", "conf=good copy=v2"},
+		{"--again", released + "site conf=good3 motd=b --again" + further, "conf=good4 motd=c"},
+		{"a higher again", released + "site conf=good3 motd=b again=1" + further, "conf=good4 motd=c"},
+		{"a revert of all held resources", released + "site conf=good1 motd=a" + further, "conf=good4 motd=c"},
+		{"a deletion of all held resources", released + "extra=a" + further, "conf=good4 motd=c"},
+		{"--again for a command", deployed + "site conf=good deploy=v3 --again | site conf=good deploy=v4", "conf=good copy=v4"},
 		{
 			"--again, although a held command fails with ignore_failure",
-			deployed + "site conf=good failing=true --again | site conf=good deploy=v2", "conf=good copy=v2",
+			deployed + "site conf=good failing=true --again | site conf=good deploy=v4", "conf=good copy=v4",
 		},
-		{"--again, although an unrelated command fails", released + "conf=good3 motd=b fail --again" + repeated, "conf=good2 motd=b"},
-		{"--again, although a dependent fails with ignore_failure", released + "conf=typo motd=a picky=true --again" + repeated, "conf=good2 motd=b"},
-		{"a reload that succeeds in the next apply", mistyped + " | conf=typo motd=a reload" + repeated, "conf=good2 motd=b"},
+		{"--again, although an unrelated command fails", released + "conf=good3 motd=b fail --again" + further, "conf=good4 motd=c"},
+		{"--again, although a dependent fails with ignore_failure", released + "conf=typo motd=a picky=true --again" + further, "conf=good4 motd=c"},
+		{"a reload that succeeds in the next apply", mistyped + " | conf=typo motd=a reload" + further, "conf=good4 motd=c"},
+		{
+			"a higher again that a run for another resource has not used",
+			released + "site conf=good2 motd=b extra=a again=1 --only=file#extra | site conf=good2 motd=b extra=a again=1", "conf=good2 extra=a motd=b",
+		},
 		{"declaring a removed resource again", pruned + "site conf=good extra=a | site conf=good", "conf=good"},
 		{
 			"--again with --only, for the selected resource alone", released + "site conf=good2 motd=b --again --only=file#motd" + repeated,
@@ -49,11 +54,7 @@ func TestWhatKeepsAStickyHold(t *testing.T) {
 			"an again that was raised before the undo", "site conf=good1 | site conf=good2 again=1 | undo | site conf=good2 again=1",
 			"conf=good1; held file#conf",
 		},
-		{
-			"a higher again with --only for another resource",
-			released + "site conf=good2 motd=b extra=a again=1 --only=file#extra | site conf=good2 motd=b extra=a again=1",
-			"conf=good1 extra=a motd=a; held file#conf, file#motd",
-		},
+		{"a revert, if the same release is applied again", released + "site conf=good1 motd=a" + repeated, stillHeld},
 		{"a fix whose reload fails", mistyped + " | conf=good2 motd=b", "conf=typo motd=a; held file#conf, file#motd"},
 		{
 			"a reload that fails again in the next apply", mistyped + " | conf=typo motd=a picky=false | conf=good2 motd=b",

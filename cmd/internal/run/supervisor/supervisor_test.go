@@ -19,11 +19,7 @@ func tellStories(t *testing.T, stories []story) {
 			t.Parallel()
 			s, got := site{t, t.TempDir()}, ""
 			for words := range strings.SplitSeq(c.applies, " | ") {
-				if words == "undo" {
-					got = s.undoSticky()
-				} else {
-					got = s.apply(words)
-				}
+				got = s.play(words)
 				t.Log(words, "->", got)
 			}
 			if got != c.want {
@@ -71,6 +67,7 @@ func TestWhichRunIsUndone(t *testing.T) {
 			"the undo of a part takes the login, so the rest goes back too", "covered conf=good keys=good | covered conf=bad keys=bad --ssh",
 			"conf=good keys=good" + fails + "; check:settle/login fails; undone for check:site, check:settle/login",
 		},
+		{"a signal ends the patience, but not the rollback", "site conf=good | patient conf=bad", "conf=good" + undone},
 		{"a login that failed before the run tells nothing", "keys=ben | keys=eve --ssh", "keys=eve"},
 	})
 }
@@ -118,14 +115,14 @@ func TestWhatAHoldSkips(t *testing.T) {
 		{"the rest of the manifest is applied", mistake + "site conf=bad extra=b", "conf=good extra=b" + held},
 		{"nothing is removed, because the held file may be its successor", mistake + "site conf=bad", "conf=good extra=a" + held},
 		{"a correction ends the hold", mistake + "site conf=good2", "conf=good2"},
-		{"so does an edit of a connected file", mistake + "site conf=bad extra=a copy=a", "conf=good extra=a" + undone},
-		{"so does an edit of the check", mistake + "wants=bad conf=bad extra=a", "conf=bad extra=a"},
+		{"a new dependent does not", mistake + "site conf=bad extra=a copy=a", "conf=good extra=a" + held},
+		{"an edit of the check does", mistake + "wants=bad conf=bad extra=a", "conf=bad extra=a"},
 		{"a new command with an edge earns one more try", mistake + "site conf=bad extra=a mkdir", "conf=good extra=a" + undone},
 		{"and no more", mistake + "site conf=bad extra=a mkdir | site conf=bad extra=a mkdir", "conf=good extra=a" + held},
 		{"so does a higher again", mistake + "site conf=bad extra=a again=1", "conf=good extra=a" + undone},
 		{"once", mistake + "site conf=bad extra=a again=1 | site conf=bad extra=a again=1", "conf=good extra=a" + held},
 		{"--again tries once more", mistake + "site conf=bad extra=a --again", "conf=good extra=a" + undone},
-		{"after a revert, the same mistake is tried anew", mistake + "site conf=good | site conf=bad", "conf=good" + undone},
+		{"after a revert, the same mistake is held again", mistake + "site conf=good | site conf=bad", "conf=good" + held},
 		{"a plan ends no hold", mistake + "site conf=good2 extra=a --plan | site conf=bad extra=a", "conf=good extra=a" + held},
 		{"an undone removal is held", removal + "needs motd=b", "extra=a motd=b; held file#extra"},
 		{"until its resource is back", removal + "needs extra=a motd=a | needs motd=a", "extra=a motd=a" + undone},

@@ -29,7 +29,7 @@ func declareCheckout(t *testing.T, changes []change, content string) *model.Mani
 			t.Fatal(err)
 		}
 	}
-	m := declareChecked("first", changes)
+	m := declare("first", changes)
 	m.Dir = filepath.Join(top, "infra")
 	m.Resources[0].Spec = withFile{path: path}
 	return m

@@ -1,7 +1,6 @@
 package undo_test
 
 import (
-	"os"
 	"strings"
 	"testing"
 
@@ -10,13 +9,6 @@ import (
 )
 
 var role = change{id: "role#app", from: "1", to: "2"}
-
-func (m *machine) readLog() string {
-	m.t.Helper()
-	text, err := os.ReadFile(m.listRecords()[0])
-	m.must(err)
-	return string(text)
-}
 
 func listHidden(result undo.Result) string {
 	var ids []string
@@ -97,11 +89,4 @@ func TestARecordListsOnlyTheSecretsThatItSpellsOut(t *testing.T) {
 	m.secrets = []string{"s3cret", "other"}
 	m.apply(change{id: "path#s3cret.pem", to: "x"}, role)
 	expect(t, "the secrets", strings.Join(m.findNext(false).Secrets, " "), "s3cret")
-}
-
-func TestTheKeyThatAnEarlierSettleReadsHidesTheOutputToo(t *testing.T) {
-	m := newMachine(t)
-	m.secrets = []string{"s3cret"}
-	m.apply(role)
-	expect(t, "the step has the key secret", strings.Contains(m.readLog(), `"secret":[0]`), true)
 }

@@ -83,7 +83,9 @@ func TestARecordAfterDropComesAfterTheHold(t *testing.T) {
 	expect(t, "the dropped records", count, 2)
 	run := m.apply(schema)
 	m.undo(undo.Order{})
-	expect(t, "the run of the hold", m.readHold().Run, run)
+	holds := m.readHolds()
+	expect(t, "the run of the new hold", holds[1].Run, run)
+	expect(t, "its record sorts last", holds[1].Record > holds[0].Record, true)
 }
 
 // A run links a file into its record, and is killed before it removes the file.
