@@ -53,7 +53,7 @@ func (w web) keepChallengeOpen(t *testing.T) {
 	t.Helper()
 	const ask = "settle apply --strict; curl -si https://blog.example.org/a?b"
 	w.declare(t, blog(`config: "auth_request /sso; location = /sso { return 401; }"`))
-	w.expect(t, ask+"\nsettle check", 0, " 401")
+	w.expect(t, "settle apply --again --strict; "+ask+"\nsettle check", 0, " 401") // changeCertificate has left a hold
 	w.declare(t, blog(`config: "deny all; return 302 https://new.example.org;"`))
 	w.expect(t, ask+renew+"blog.example.org", 0, " 302")
 	w.declare(t, `site: [blog.example.org: {redirect: "https://new.example.org/blog/"}]`)

@@ -182,7 +182,7 @@ func TestAFailingUndoBlocksNoRepair(t *testing.T) {
 	s.expect(0, "settle apply --var version=new; echo damage >>$(echo state/shop/undo/*/content-*)")
 	s.expect(1, "settle undo --yes")
 	s.expect(0, "grep -qx small root/large; grep -qx old root/loaded")
-	s.expect(0, "settle apply --var version=repaired; grep -qx repaired root/loaded")
+	s.expect(0, "settle apply --again --var version=repaired; grep -qx repaired root/loaded")
 }
 
 // A killed undo may have left an object half way, so its continuation compares none. That must not cost an edit by hand.

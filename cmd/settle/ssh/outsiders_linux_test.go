@@ -99,12 +99,12 @@ echo then; FLAGS=--again run; enter carl || echo closed; settle access; echo "ac
 	},
 	{
 		"a removed key that another file still has is named once",
-		`cp ana.key.pub ~ana/.ssh/authorized_keys2; ANA=ben; FLAGS=-q; run; echo then; run "$(motd c)"; rm ~ana/.ssh/authorized_keys2; ANA=; run`,
+		`cp ana.key.pub ~ana/.ssh/authorized_keys2; ANA=ben; FLAGS='-q --again'; run; FLAGS=-q; echo then; run "$(motd c)"; rm ~ana/.ssh/authorized_keys2; ANA=; run`,
 		[]string{`the removed key \S+ still opens ana: it is also in /home/ana/.ssh/authorized_keys2`, `NOT (?s)then.*still opens`, "NOT exit 1", "in: ana$"},
 	},
 	{
 		"without only_from, a narrowed rule beside an open one is said once",
-		`ufw allow 22 >/dev/null; FLAGS=-q run "$narrow" "$ufw"; echo then; FLAGS=-q run "$narrow" "$ufw" "$(motd b)"; stranger`,
+		`ufw allow 22 >/dev/null; FLAGS=-q run "$narrow" "$ufw"; echo then; FLAGS=-q run "$narrow" "$ufw" "$(motd d)"; stranger`,
 		[]string{`all addresses still reach sshd: port 22 is open through the rule "allow in 22" of ufw`, `NOT (?s)then.*still reach`, "NOT exit 1", "the stranger connects"},
 	},
 	{

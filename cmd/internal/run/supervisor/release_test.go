@@ -37,8 +37,25 @@ func TestACommitRetriesAReleaseWithoutInputs(t *testing.T) {
 		{"a new commit", bad + "sh commit README | live app=bad", "app=v1" + undone},
 		{"only once", bad + "sh commit README | live app=bad | live app=bad", held},
 		{"not after settle undo", "sh commit src | app=v1 | app=v2 | undo | sh commit README | app=v2", held},
+		{
+			"not a remembered release of settle undo", "sh commit src | app=v1 | app=v2 | undo | app=v3 --again | sh commit README | app=v2",
+			"app=v1,v3; held exec#app",
+		},
 		{"not if a dependency has inputs", built + "sh commit README | live build app=bad", held},
 		{"a commit of those inputs", built + "sh commit src | live build app=bad", "app=v1" + undone},
+	})
+}
+
+func TestATrackedScriptBelongsToItsRelease(t *testing.T) {
+	const (
+		pipeline = "live build script app=bad"
+		bad      = "sh commit src; commit deploy.sh | live build script app=v1 | " + pipeline + " | "
+	)
+	tellStories(t, []story{
+		{"an edit", bad + "sh commit deploy.sh | " + pipeline, "app=v1" + undone},
+		{"an execute bit", bad + "sh chmod +x deploy.sh | " + pipeline, "app=v1" + undone},
+		{"an execute bit of an input", bad + "sh chmod +x src | " + pipeline, "app=v1" + undone},
+		{"another script", bad + "sh commit other.sh | " + pipeline, "app=v1; held exec#app"},
 	})
 }
 
