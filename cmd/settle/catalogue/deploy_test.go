@@ -28,7 +28,7 @@ func (w web) extendGuide(t *testing.T) {
 	// The health page does not ask the database, so only the role postgres notices the former password.
 	w.guide.expect(t, `settle secret set shop-secrets.yaml.age database_password --generate --force
 sed -i 's/migrate: /&false; /' shop.yaml; settle apply`, 1, "the running version of shop cannot log in", "applications passes again")
-	w.guide.expect(t, "sed -i 's/migrate: false; /migrate: /' shop.yaml; settle apply --strict", 0, "postgres_role#shop ")
+	w.guide.expect(t, "sed -i 's/migrate: false; /migrate: /' shop.yaml; settle apply --again --strict", 0, "postgres_role#shop ")
 	w.guide.save(t, "uploads", readExample(t, "sites.md", "## Uploads"))
 	w.guide.expect(t, `sed -i 's|{proxy:|{config: "location /media/ { alias ${output.app.shop.data}/media/; }", proxy:|' shop.yaml; cat uploads >>shop.yaml
 settle apply --strict; curl -sf --retry 5 --retry-all-errors https://shop.example.org/media/worker`, 0, "\nv1")

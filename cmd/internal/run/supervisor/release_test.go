@@ -59,6 +59,36 @@ func TestATrackedScriptBelongsToItsRelease(t *testing.T) {
 	})
 }
 
+// fetchedType writes a script type that copies the file `tip` to `conf`, as git fetches the tip of a branch.
+const fetchedType = `sh mkdir -p types/fetched; cd types/fetched
+printf '%s\n' 'program: fetch.sh' 'undo: true' 'vars: {dir: {type: string, compare: false}, version: {type: string}}' >type.yaml
+cat >fetch.sh <<'END'
+cd "$SETTLE_PROP_dir"
+wanted=${SETTLE_PROP_version:-$(cat tip)}
+case $1 in
+get)
+  printf '%s\n' ensure=present "version=$(cat conf)" "@former=version=$(cat conf)" "@chosen=$wanted"
+  [ "$wanted" = "$(cat conf)" ] || echo "@drift=version $wanted" ;;
+set) echo "$wanted" >conf ;;
+esac
+END
+cd ../..; echo good1 >conf | `
+
+func TestAnotherVersionIsAnotherRelease(t *testing.T) {
+	const (
+		bad    = fetchedType + "sh echo bad >tip | site fetch | "
+		faulty = fetchedType + "sh echo good2 >tip | site fetch | undo | "
+		held   = "conf=good1; held fetched#conf"
+	)
+	tellStories(t, []story{
+		{"the same version", bad + "site fetch", held},
+		{"another version", bad + "sh echo good3 >tip | site fetch", "conf=good3"},
+		{"the live version needs no change", bad + "sh echo good1 >tip | site fetch", "conf=good1"},
+		{"after settle undo", faulty + "sh echo good3 >tip | site fetch", held},
+		{"after settle undo, with --again", faulty + "sh echo good3 >tip | site fetch --again", "conf=good3"},
+	})
+}
+
 func TestAgainRetriesOnlyTheFixedReleases(t *testing.T) {
 	const (
 		oneHold  = "app=v1 api=v1 | app=v2 api=v2 | undo | "

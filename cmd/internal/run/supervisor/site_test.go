@@ -48,6 +48,7 @@ var declarations = map[string]string{
 	"api":     "exec: [api: {command: [sh, -c, 'echo $V >>api'], unless: 'grep -qx $V api', undo: [sh, -c, '" + dropLine("api") + "']}]",
 	"build":   "exec: [build: {command: 'true', inputs: [src], before: exec#app, undo: skip}]",
 	"script":  "exec: [script: {command: sh deploy.sh, before: exec#app, undo: skip}]",
+	"fetch":   "fetched: [conf: {dir: '${self.dir}'}]",
 	"private": "file: [conf: {path: conf, content: $V, backup: false}]",
 	"hidden":  "file: [extra: {path: extra, content: $V, backup: false}]",
 }
