@@ -50,8 +50,9 @@ type departure struct {
 }
 
 // killForFatal has an apply killed when it has stopped the departing daemons, and starts the unit fatal.
+// Without --again, the apply would not stop them for a unit that has already failed.
 const killForFatal = `sed -i 's/^resources:.*/resources: [service: [fatal: {}]]/' settle.yaml
-sh -c 'echo $$ >/run/victim; exec settle apply' || true
+sh -c 'echo $$ >/run/victim; exec settle apply --again' || true
 while test "$(systemctl is-active fatal)" = activating; do :; done
 ! systemctl is-active first || exit 1`
 
