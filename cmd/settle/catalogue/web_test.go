@@ -206,7 +206,8 @@ lock = open("/etc/letsencrypt/.certbot.lock", "w"); fcntl.lockf(lock, fcntl.LOCK
 os.system("until pgrep -xf sleep.3 >waited; do sleep 0.2; done")' | { read -r locked; settle apply --strict; }
 test -s waited; curl -fs https://www.example.org`, 0)
 	// The alias goes back, and the trusted authority is kept.
-	w.expect(t, "settle undo --yes; curl -fs https://blog.example.org", 0)
+	w.expect(t, "settle undo --yes", 1, "is rolled back, but check:site#blog.example.org/reached did not pass before")
+	w.expect(t, "curl -fs https://blog.example.org", 0)
 	w.expect(t, "openssl x509 -in /etc/letsencrypt/live/blog.example.org/cert.pem -text", 0, "DNS:blog", "!DNS:www")
 }
 
