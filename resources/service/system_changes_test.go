@@ -146,13 +146,14 @@ func (h *host) testOneReload() {
 }
 
 // testOneQuery counts processes: one tells the state of all units. A resource that acts makes no difference to the services after it.
+// Undo is off, because its health check of the services has queries of its own.
 func (h *host) testOneQuery() {
 	services := "static: {steady: 0}\n      - stay: {steady: 0}\n      - sleeper: {enable: true, steady: 0}\n      - second: {enable: true, steady: 0}"
 	h.converges(strings.Split(services, "\n      - ")...)
 	defer h.logCalls()()
 	for _, content := range []string{"1", "1", "2"} {
 		h.sh("rm -f /root/calls")
-		if out, code := h.manifest("apply", strings.Replace(withFile("/root/unrelated", content, services), "name: ", "name: own-", 1)); code != 0 {
+		if out, code := h.manifest("apply", strings.Replace(withFile("/root/unrelated", content, services), "name: ", "undo: never\nname: own-", 1)); code != 0 {
 			h.t.Errorf("exit %d:\n%s", code, out)
 		}
 		if queries := h.sh("cat /root/calls"); queries != "show" {

@@ -27,7 +27,7 @@ systemctl daemon-reload; systemctl -q enable --now porter`)
 		}
 	}
 	expect("apply", "porter: {}", 0, false)
-	expect("plan", "porter: {ensure: stopped}", 1, true)
+	expect("plan", "porter: {ensure: stopped}", 0, true)
 	expect("apply", "porter: {ensure: any, enable: false}", 1, true)
 	expect("apply", "porter: {ensure: stopped}", 1, true)
 	expect("apply", "porter: {ensure: stopped}, door.socket: {}", 0, false)

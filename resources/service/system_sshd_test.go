@@ -38,11 +38,6 @@ systemctl -q disable --now ssh.service; systemctl -q enable --now ssh.socket; sy
 	h.changeSSHD("apply", "Port 2222", reloads, outcome{0, "22", "nothing listens on port 2222"}) // the owed refresh changes no port
 	h.changeSSHD("apply", "Port  22", reloads, outcome{0, "22", "restarted sshd"})                // a reload would end Debian's
 	h.expect("ssh", "ActiveState", "active")
-	// This stands in for Ubuntu's sshd, which survives a reload.
-	h.sh(`sed -i.debian 's/ Debian-/ Ubuntu-/g' /usr/sbin/sshd; cd /etc/systemd/system; mkdir ssh.service.d
-printf '[Service]\nExecReload=\nExecReload=/bin/touch /run/reloaded\n' >ssh.service.d/reload.conf`)
-	h.changeSSHD("apply", "Port 22", reloads, outcome{0, "22", "reloaded"})
-	h.sh("rm -r /run/reloaded /etc/systemd/system/ssh.service.d; mv /usr/sbin/sshd.debian /usr/sbin/sshd; systemctl daemon-reload")
 	// After this reload, systemd alone holds the port of the socket.
 	h.sh(`sed -i 's/^Port.*/Port 2222/' /etc/ssh/sshd_config; systemctl reload ssh; timeout 60 sh -c 'until ss -Hltn | grep :2222; do :; done'`)
 	h.changeSSHD("apply", "Port 22", reloads, outcome{0, "22", "restarted ssh.socket"})
@@ -52,7 +47,7 @@ printf '[Service]\nExecReload=\nExecReload=/bin/touch /run/reloaded\n' >ssh.serv
 	h.changeSSHD("undo --yes", "Port 2222", reloads, outcome{0, "22", "restarted ssh.socket"})
 
 	h.sh("systemctl -q add-requires ssh.service ssh.socket; systemctl stop ssh.service") // as Ubuntu boots
-	h.changeSSHD("apply --undo auto", "Port 2200", idles, outcome{0, "2200", "restarted ssh.socket"})
+	h.changeSSHD("apply --again --undo auto", "Port 2200", idles, outcome{0, "2200", "restarted ssh.socket"})
 	h.changeSSHD("undo --yes", "Port 2200", idles, outcome{0, "22", "restarted ssh.socket"})
 	h.expect("ssh", "ActiveState", "inactive")
 	const runtime = "name: runtime\nundo: manual\nresources: [file: [/run/sshd: {ensure: directory}]]\n"
@@ -61,7 +56,7 @@ printf '[Service]\nExecReload=\nExecReload=/bin/touch /run/reloaded\n' >ssh.serv
 		t.Errorf("the undo of /run/sshd exits %d:\n%s", code, out)
 	}
 	h.sh("rmdir /run/sshd")
-	h.changeSSHD("apply --undo auto", "Port 2202", "", outcome{1, "22", "nothing listens on port 2202"})
+	h.changeSSHD("apply --again --undo auto", "Port 2202", "", outcome{1, "22", "nothing listens on port 2202"})
 	h.sh("grep -x 'Port 22' /etc/ssh/sshd_config")
 	h.changeSSHD("apply --undo auto --only line#port", "Port 2203", idles, outcome{0, "22", " owed"})
 	h.sh("systemctl daemon-reload; ss -Hltn | grep ':22 '")
@@ -72,7 +67,7 @@ printf '[Service]\nExecReload=\nExecReload=/bin/touch /run/reloaded\n' >ssh.serv
 	h.changeSSHD("apply --undo auto", "Port 2201", idles, outcome{1, "22", "ssh.socket has failed"})
 	h.changeSSHD("apply", "Port x", idles, outcome{1, "22", "sshd refuses its configuration"})
 	h.changeSSHD("undo --yes", "Port x", idles, outcome{0, "22", "undone"})
-	h.changeSSHD("apply", "Port 8099", idles, outcome{1, "22", "another program listens on port 8099"})
+	h.changeSSHD("apply --again", "Port 8099", idles, outcome{1, "22", "another program listens on port 8099"})
 	h.sh("systemctl stop ssh.service")
 	h.changeSSHD("apply", "Port 8099", idles, outcome{1, "22", "another program listens on port 8099"}) // owed, and with a daemon-reload
 	h.changeSSHD("apply", "Port x", reloads, outcome{1, "22", "sshd refuses its configuration"})

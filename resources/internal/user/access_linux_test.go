@@ -69,7 +69,7 @@ func (m box) testGuards(t *testing.T) {
 	)
 	m.walk(t, []step{
 		{
-			name: "a password that sudo needs", code: 1, prefix: asSam, before: "useradd -G sudo -p '" + hashOne + "' sam",
+			name: "a password that sudo needs", code: 1, prefix: asSam, before: "useradd -K PASS_MAX_DAYS=-1 -G sudo -p '" + hashOne + "' sam",
 			manifest: password, shows: []string{"the password that sudo asks for"},
 		},
 		{name: "one that it does not need", code: 2, prefix: asSam, before: "echo 'sam ALL=NOPASSWD: ALL' >/etc/sudoers.d/sam", manifest: password},
@@ -81,7 +81,7 @@ func (m box) testGuards(t *testing.T) {
 		{name: "beside an admin", code: 2, prefix: overSSH, before: "echo '" + keyA + "' >/root/.ssh/authorized_keys", manifest: revoke},
 		{
 			name: "beside an admin whom sudo asks in vain", code: 1, prefix: overSSH, manifest: revoke, shows: []string{"sudo asks eve for a password"},
-			before: "usermod -p '*' eve; usermod -p '*' root; echo '" + keyA + "' >/root/.ssh/authorized_keys",
+			before: "usermod -p '*' eve; chage -M -1 eve; usermod -p '*' root; echo '" + keyA + "' >/root/.ssh/authorized_keys",
 		},
 		{
 			name: "before the rule that mends it", code: 2, prefix: overSSH,

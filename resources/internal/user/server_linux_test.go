@@ -99,7 +99,7 @@ func (m box) testServer(t *testing.T) {
 	m.Shell(t, `[ -z "$(getent passwd ben)$(getent group ben)" ]; [ -d /home/ben ]`)
 
 	m.walk(t, []step{
-		{name: "lock", code: 2, manifest: `- user: [{ana: {locked: true}}]`},
+		{name: "lock", code: 2, manifest: "undo: never\nresources: [user: [ana: {locked: true}]]"}, // ana is the last admin
 		{
 			name: "sshd refuses a setting", code: 1, before: "cp /etc/ssh/sshd_config /root/config",
 			manifest: `- line: [{bad: {path: /etc/ssh/sshd_config, line: Prot 22, validate: sshd -t -f %}}]`,

@@ -19,6 +19,7 @@ const (
 type undoCase struct {
 	name, before, manifest, between, prefix, flags, after string
 	shows                                                 []string // in the report of the undo
+	code                                                  int      // of settle undo: 1 if it restores nothing
 }
 
 var undoCases = []undoCase{
@@ -44,7 +45,7 @@ var undoCases = []undoCase{
 	},
 	{
 		name: "a key pair", manifest: band + "- user: [{bea: {ssh_key_pair: ed25519}}]", shows: []string{"may trust the generated key"},
-		after: "rm /home/bea/.ssh/id_ed25519",
+		after: "rm /home/bea/.ssh/id_ed25519", code: 1,
 	},
 	{
 		name: "a caller without sudo", manifest: band + "- user: [{bea: {}}, {cal: {groups: [sudo, band], password: '" + hashOne + "', locked: true}}]",
@@ -53,6 +54,7 @@ var undoCases = []undoCase{
 	{
 		name: "the caller's only way in", manifest: band + "- user: [{bea: {}}, {cal: {groups: [sudo], password: '" + hashTwo + "', ssh_keys: ['" + keyB + "']}}]",
 		prefix: "SUDO_USER=cal", shows: []string{"cal runs settle, and could lose access"}, after: "id cal | grep sudo; grep b@test /home/cal/.ssh/authorized_keys",
+		code: 1,
 	},
 	{
 		name: "the caller's new key", manifest: band + "- user: [{bea: {ssh_keys: ['" + keyB + "']}}]",
@@ -100,7 +102,7 @@ func (m box) testUndo(t *testing.T) {
 			}
 			shows := append([]string{"!$6$", "!$5$"}, c.shows...)
 			m.settle(t, c.prefix+" settle undo -v --dry-run"+c.flags+inUndo, 0, shows...)
-			m.settle(t, c.prefix+" settle undo -v --yes"+c.flags+inUndo, 0, shows...)
+			m.settle(t, c.prefix+" settle undo -v --yes"+c.flags+inUndo, c.code, shows...)
 			if c.after != "" {
 				m.Shell(t, c.after)
 			} else if now := m.Shell(t, listAccounts); now != was {

@@ -43,11 +43,11 @@
     - ufw_rule: [ssh: {port: 22, protocol: tcp}]
   verify: test "$(ufw show added | grep -c ^ufw)" = 1
   then:
-    - do: | # a profile that is respelled is still pruned, and the plan knows which rule is the last for ssh
+    - do: | # a profile that is respelled is still pruned, and the plan knows which rules ssh needs
         rules() { echo "resources: [ufw_rule: [$1]]" >rules.yaml; settle "$2" --prune rules.yaml; }
         systemctl start ssh; rules 'a: {port: OpenSSH, from: 10.1.1.1}' apply
         rules 'a: {port: 22, protocol: tcp, from: 10.1.1.1}, b: {port: 22, from: 10.2.2.2}' apply; ufw delete allow OpenSSH
-        rules 'c: {port: 80}' plan | grep ' 1 to remove'; rules 'c: {port: 22}' plan | grep ' 2 to remove'
+        rules 'c: {port: 80}' plan | grep ' 2 may run'; rules 'c: {port: 22}' plan | grep ' 2 to remove'
         ufw allow OpenSSH; rules 'c: {port: 80, ensure: absent}' apply
       stable: true
     - do: | # a timer keeps the rule that the last logins need
