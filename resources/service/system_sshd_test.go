@@ -52,13 +52,13 @@ systemctl -q disable --now ssh.service; systemctl -q enable --now ssh.socket; sy
 	h.expect("ssh", "ActiveState", "inactive")
 	const runtime = "name: runtime\nundo: manual\nresources: [file: [/run/sshd: {ensure: directory}]]\n"
 	h.manifest("apply", runtime)
-	if out, code := h.manifest("undo --yes", runtime); code != 0 || !strings.Contains(out, "sshd takes no login without it") {
+	if out, code := h.manifest("undo --yes", runtime); code != 1 || !strings.Contains(out, "sshd takes no login without it") {
 		t.Errorf("the undo of /run/sshd exits %d:\n%s", code, out)
 	}
 	h.sh("rmdir /run/sshd")
 	h.changeSSHD("apply --again --undo auto", "Port 2202", "", outcome{1, "22", "nothing listens on port 2202"})
 	h.sh("grep -x 'Port 22' /etc/ssh/sshd_config")
-	h.changeSSHD("apply --undo auto --only line#port", "Port 2203", idles, outcome{0, "22", " owed"})
+	h.changeSSHD("apply --again --undo auto --only line#port", "Port 2203", idles, outcome{0, "22", " owed"})
 	h.sh("systemctl daemon-reload; ss -Hltn | grep ':22 '")
 	h.changeSSHD("apply --undo auto", "Port 2203", idles, outcome{0, "2203", "restarted ssh.socket"})
 	h.changeSSHD("apply --undo auto", "PrintMotd no", "", outcome{1, "2203", "nothing listens on port 22:"})
@@ -70,8 +70,8 @@ systemctl -q disable --now ssh.service; systemctl -q enable --now ssh.socket; sy
 	h.changeSSHD("apply --again", "Port 8099", idles, outcome{1, "22", "another program listens on port 8099"})
 	h.sh("systemctl stop ssh.service")
 	h.changeSSHD("apply", "Port 8099", idles, outcome{1, "22", "another program listens on port 8099"}) // owed, and with a daemon-reload
-	h.changeSSHD("apply", "Port x", reloads, outcome{1, "22", "sshd refuses its configuration"})
-	h.changeSSHD("apply", "Port 2222", reloads, outcome{0, "2222", "restarted ssh.socket"})
+	h.changeSSHD("apply --again", "Port x", reloads, outcome{1, "22", "sshd refuses its configuration"})
+	h.changeSSHD("apply --again", "Port 2222", reloads, outcome{0, "2222", "restarted ssh.socket"})
 }
 
 // outcome is what a run has to leave.
