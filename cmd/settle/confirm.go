@@ -13,7 +13,7 @@ func (a *app) confirm(j *job, paths []string) ([]exit.Ending, bool) {
 	plan := j.asPlan()
 	endings := a.walk(plan, paths)
 	report := endings[0].Report
-	isDue := report.Pending() > 0 || a.caller.needsEmptyApply()
+	isDue := report.Pending() > 0 || a.caller.needsEmptyApply() || plan.ReviewsUpgrade()
 	if plan.HasPlan() && report.ExitCode == exit.OK && isDue && a.askToApply(report) {
 		j.HoldToShown(&plan.Request)
 		return nil, true

@@ -32,13 +32,15 @@ func (n Need) IsName() bool { return n >= NeedsName }
 // readName loads only the manifest's name. n.IsName must be true.
 func (n Need) readName(src manifests.Source) manifests.Result {
 	read := readName(src)
-	if read.Manifest != nil || n != NeedsNameLine {
+	if read.Manifest != nil {
 		return read
 	}
 	switch head := ReadHead(src); {
+	case n != NeedsNameLine && !head.hasPlainIdentity():
+		return read
 	case head.isBroken, !head.HasName:
 		src.Bytes = keepNameLine(src.Bytes)
-	case head.Name != "": // another key may be invalid
+	case head.Name != "": // the loader may refuse the whole file for another key
 		src.Bytes = []byte("name: " + strconv.Quote(head.Name))
 	}
 	if alone := readName(src); alone.Manifest != nil {
@@ -51,7 +53,7 @@ func (n Need) readName(src manifests.Source) manifests.Result {
 func (l *Loaded) fallBackToName(o *LoadOptions) {
 	switch {
 	case o.Needs == NeedsResourcesOrName && l.Failure.Code == exit.Invalid:
-		if m := readName(l.Source).Manifest; m != nil {
+		if m := NeedsName.readName(l.Source).Manifest; m != nil {
 			l.Whole = m
 			l.ToleratedError = l.Failure
 			l.Failure = nil
