@@ -71,7 +71,7 @@ func (b *box) stop() {
 // write creates /share/name in the machine.
 func (b *box) write(name, text string) error {
 	path := filepath.Join(b.machine.Share, name)
-	return errors.Join(os.MkdirAll(filepath.Dir(path), 0o755), os.WriteFile(path, []byte(text), 0o644))
+	return errors.Join(os.MkdirAll(filepath.Dir(path), 0o755), os.WriteFile(path, []byte(pinRules(name, text)), 0o644))
 }
 
 func (b *box) shell(script string) error {

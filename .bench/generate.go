@@ -46,7 +46,20 @@ func (l *lab) write(tool, name string, n int, file, text string) (string, error)
 	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 		return "", err
 	}
-	return path, os.WriteFile(path, []byte(text), 0o600)
+	return path, os.WriteFile(path, []byte(pinRules(file, text)), 0o600)
+}
+
+// pinRules returns the text of a file, with `edition: 3` added if the file is a manifest. settle 0.11 runs the same manifests
+// as the baseline, and without the key it would do less work, such as no undo record.
+func pinRules(file, text string) string {
+	switch {
+	case filepath.Ext(file) != ".yaml", filepath.Base(file) == "type.yaml": // playbooks end in .yml
+	case strings.HasPrefix(text, "- "): // a list of entries has no keys
+		return "edition: 3\nresources:\n" + text
+	case strings.Contains("\n"+text, "\nresources:"):
+		return "edition: 3\n" + text
+	}
+	return text
 }
 
 // ends returns the nodes that nothing else waits for.

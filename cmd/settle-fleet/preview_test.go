@@ -96,7 +96,7 @@ may run: 3 resources on 3 machines
 func TestPreviewSeesTheStateOfTheCurrentRelease(t *testing.T) {
 	t.Parallel()
 	const (
-		head      = "edition: 3\nname: web\nprune: true\nvars: {root: {type: string, required: true}}\nresources:\n"
+		head      = "name: web\nprune: true\nvars: {root: {type: string, required: true}}\nresources:\n"
 		page      = "  - file: [page: {path: '${var.root}/page', content: a}]\n"
 		motd      = "  - file: [motd: {path: '${var.root}/motd', content: a}]\n"
 		relative  = "  - file: [local: {path: local.conf, content: a}]\n"

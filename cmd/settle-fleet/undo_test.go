@@ -11,7 +11,7 @@ func TestAnUndoneReleaseIsHeldUntilAPersonAsks(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, "", "web1")
 	w.round("web1")
-	w.write("site/settle.yaml", "edition: 3\n"+strings.Replace(siteManifest, "one", "two", 1)+
+	w.write("site/settle.yaml", strings.Replace(siteManifest, "one", "two", 1)+
 		`checks: {page: {command: "grep -qs one page forgiven", cwd: "${var.root}", patience: 0s}}`+"\n")
 	w.ok("publish", "site", "--name", "web", "--sign", "key")
 	w.ok("open", "web@2", "--sign", "key")

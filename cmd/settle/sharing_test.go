@@ -107,6 +107,14 @@ func listWanted(list []*declared) (files []string) {
 	return files
 }
 
+// isBlocked reports whether a declaration of file waits for a failure. waits means that the instance of the list does.
+func isBlocked(list []*declared, file string, waits bool) bool {
+	return slices.ContainsFunc(list, func(d *declared) bool {
+		waits := waits || slices.ContainsFunc(d.awaited, (*declared).isBroken)
+		return waits && d.file == file || isBlocked(d.parts, file, waits)
+	})
+}
+
 // apply returns the files that an apply writes.
 func (l *layout) apply(t *testing.T, manifest string) (written []string) {
 	t.Helper()
@@ -132,22 +140,20 @@ func (l *layout) apply(t *testing.T, manifest string) (written []string) {
 	return written
 }
 
-// In edition 3, the failed requirement of one instance does not stop the others. What runs only
-// for that reason has to have a declaration that waits for no failure.
+// The failed requirement of one instance does not stop the others that share a file with it. Each written file has
+// to have a declaration that waits for no failure.
 func TestNothingRunsPastTheFailuresOfAllItsDeclarations(t *testing.T) {
 	tier.SkipIfShort(t)
 	spared := 0
 	for seed := range *layouts {
 		l := &layout{Rand: rand.New(rand.NewPCG(uint64(seed), 0)), types: map[string]string{}}
 		list := l.declareList(0)
-		before := l.apply(t, "edition: 2\n"+listEntries(list))
-		for _, name := range l.apply(t, "edition: 3\n"+listEntries(list)) {
+		for _, name := range l.apply(t, listEntries(list)) {
 			switch {
-			case slices.Contains(before, name):
-			case slices.Contains(listWanted(list), name):
-				spared++
-			default:
+			case !slices.Contains(listWanted(list), name):
 				t.Errorf("seed %d writes %s:\n%s%v", seed, name, listEntries(list), l.types)
+			case isBlocked(list, name, false):
+				spared++
 			}
 		}
 	}

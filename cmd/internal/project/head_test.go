@@ -12,14 +12,14 @@ func describeHead(h Head) string {
 	if h.HasBrokenHosts {
 		hosts = "broken"
 	}
-	return fmt.Sprintf("edition %d, name %q, former %q, hosts %s", h.Edition, h.PlainName, h.PlainFormerName, hosts)
+	return fmt.Sprintf("name %q, former %q, hosts %s", h.PlainName, h.PlainFormerName, hosts)
 }
 
 func TestHead(t *testing.T) {
 	const (
-		keys  = "edition: 3\nname: shop\nrenamed_from: vm\nhosts: hosts.yaml\n"
-		whole = `edition 3, name "shop", former "vm", hosts [site/hosts.yaml]`
-		empty = `edition 1, name "", former "", hosts []`
+		keys  = "name: shop\nrenamed_from: vm\nhosts: hosts.yaml\n"
+		whole = `name "shop", former "vm", hosts [site/hosts.yaml]`
+		empty = `name "", former "", hosts []`
 	)
 	utf16 := []byte{0xff, 0xfe}
 	for _, c := range []byte(keys) {
@@ -31,18 +31,17 @@ func TestHead(t *testing.T) {
 		want       string
 	}{
 		{"YAML", keys, false, whole},
-		{"JSON", `{"edition": 3, "name": "shop", "renamed_from": "vm", "hosts": {"file": "hosts.yaml"}}`, false, whole},
+		{"JSON", `{"name": "shop", "renamed_from": "vm", "hosts": {"file": "hosts.yaml"}}`, false, whole},
 		{"UTF-16", string(utf16), false, whole},
-		{"an alias", "x-name: &n shop\nedition: 3\nname: *n\nrenamed_from: vm\nhosts: [hosts.yaml]\n", false, whole},
+		{"an alias", "x-name: &n shop\nname: *n\nrenamed_from: vm\nhosts: [hosts.yaml]\n", false, whole},
 		{"no text", "", false, empty},
 		{"a CCM manifest has no head", keys + "ccm: {}\n", false, empty},
 		{"a name with an expression depends on the host", "name: shop-${var.stage}\nrenamed_from: ${var.old}\n", false, empty},
 		{"a wrong name", "name: [shop]\nrenamed_from: \"two\\nlines\"\n", false, empty},
 		{"a syntax error under another key", keys + "resources: [\n", true, whole},
 		{"an alias of itself", keys + "resources: &a [*a]\n", true, whole},
-		{"a syntax error under name", "edition: 3\nname: [\nrenamed_from: vm\n", true, `edition 3, name "", former "vm", hosts []`},
-		{"a syntax error under hosts", "edition: 3\nhosts: [\nname: shop\n", true, `edition 3, name "shop", former "", hosts broken`},
-		{"a syntax error under edition hides the hosts", "edition: [\nhosts: hosts.yaml\n", true, `edition 1, name "", former "", hosts broken`},
+		{"a syntax error under name", "name: [\nrenamed_from: vm\n", true, `name "", former "vm", hosts []`},
+		{"a syntax error under hosts", "hosts: [\nname: shop\n", true, `name "shop", former "", hosts broken`},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			src := manifests.Source{Path: "site/settle.yaml", Bytes: []byte(c.text)}

@@ -40,12 +40,12 @@ func TestWhichStateACommandFinds(t *testing.T) {
 		{"a missing include", "name: shop\ninclude: lost.yaml\n", "- shop shop shop shop"},
 		{"a wrong name", "name: [shop]\n", "- - - - -"},
 		{"a wrong name in JSON", `{"name": ["shop"]}`, "- - - - -"},
-		{"a wrong edition", "edition: 99\nname: shop\n", "- - - shop shop"},
-		{"a wrong edition, and no name", "edition: 99\n", "- - - path path"},
+		{"a refused edition", "edition: 2\nname: shop\n", "- shop shop shop shop"},
+		{"a refused edition, and no name", "edition: 2\n", "- path path path path"},
 		{"a syntax error", "name: shop\n" + syntaxError, "- - - shop shop"},
 		{"a syntax error, and no name", syntaxError, "- - - path path"},
 		{"a syntax error, and a name with an expression", "name: ${env.STAGE}\n" + syntaxError, "- - - - live"},
-		{"a syntax error in the line after the name", "edition: 3\nname: shop\n\tx: [\n", "- - - - shop"},
+		{"a syntax error in the line after the name", "name: shop\n\tx: [\n", "- - - - shop"},
 		{"a syntax error under hosts", "name: shop\nhosts: [\n", "- - - - shop"},
 	} {
 		t.Run(c.name, func(t *testing.T) {

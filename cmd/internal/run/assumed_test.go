@@ -42,7 +42,7 @@ type assumption struct {
 // prepare loads the manifest in dir and reads its facts. It also reports whether the first load was the only one.
 func (c assumption) prepare(t *testing.T, dir string) (l *scope.Project, isLoadedOnce bool) {
 	t.Helper()
-	manifest := "edition: 3\nresources:\n  - db: [main: {dir: '" + dir + "', " + c.properties + "}]\n" + c.resource
+	manifest := "resources:\n  - db: [main: {dir: '" + dir + "', " + c.properties + "}]\n" + c.resource
 	files := map[string]string{"settle.yaml": manifest, "first.yaml": "resources: [exec: [a: {command: 'true'}]]", "types/db/type.yaml": clusterType}
 	if c.version != "" {
 		files["version"] = c.version + "\n"

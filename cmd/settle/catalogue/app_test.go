@@ -120,7 +120,7 @@ func (w web) passPatience(t *testing.T) {
 func (w web) deployPHP(t *testing.T) {
 	t.Helper()
 	example := strings.Replace(readExample(t, "sites.md", "To deploy the code from git"), "root:", "https: false\n          root:", 1)
-	w.save(t, "settle.yaml", "edition: 3\nname: web\nprune: true\nresources:\n"+example)
+	w.save(t, "settle.yaml", "name: web\nprune: true\nresources:\n"+example)
 	w.save(t, "slow.php", `<?php touch("../storage/began"); while (!file_exists("/run/may-end")) { usleep(50000); } echo "ended";`)
 	const (
 		ask     = "curl -s http://blog.example.org"

@@ -186,7 +186,7 @@ func (p project) downloadArtifacts(t *testing.T) {
 	release := func(text string, edit *strings.Replacer) string {
 		checksum := p.pack(t, text)
 		code := regexp.MustCompile(`[0-9a-f]{64}`).ReplaceAllString(edit.Replace(example), checksum)
-		p.save(t, "settle.yaml", "edition: 3\nname: download\nprune: true\nvars: {token: {secret: true, default: long-token}}\n"+
+		p.save(t, "settle.yaml", "name: download\nprune: true\nvars: {token: {secret: true, default: long-token}}\n"+
 			"resources:\n  - app:\n      - private:\n"+code)
 		p.expect(t, "install -D dist/web.tar.gz private/shop-1.4.tar.gz", 0)
 		return checksum[:7]

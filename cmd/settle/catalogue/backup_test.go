@@ -100,8 +100,7 @@ func (r rental) restoreElsewhere(t *testing.T) {
 	t.Helper()
 	r.server.expect(t, "chown -R ana /mnt/backup", 0)
 	p := newProject(t, r.laptop.Machine, "second", "job", "backup")
-	p.save(t, "settle.yaml", `edition: 3
-vars: {backup_password: {secret: true, required: true}}
+	p.save(t, "settle.yaml", `vars: {backup_password: {secret: true, required: true}}
 vars_from: ../server/secrets.yaml.age
 resources:
 - backup:

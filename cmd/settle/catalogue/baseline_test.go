@@ -45,7 +45,7 @@ fail 10 anna; fail 11 root; fail 12 anna`, 0)
 fail2ban-client status sshd`, 0, "!203.0.113.10", "!203.0.113.11")
 	r.laptop.expect(t, "ssh -p 2222 -b 203.0.113.12 ana@server.example.org true", 255, "Connection refused")
 	r.laptop.expect(t, "ssh -p 2222 ana@server.example.org sudo true", 0)
-	r.server.expect(t, `echo '{edition: 3, access: {admins: ana, from: 203.0.113.12}}' | settle access -`, 1, "fail2ban has banned this address (jail sshd)")
+	r.server.expect(t, `echo '{access: {admins: ana, from: 203.0.113.12}}' | settle access -`, 1, "fail2ban has banned this address (jail sshd)")
 	r.server.expect(t, `/usr/local/lib/settle-alert-logins jails
 fail2ban-client set sshd action iptables-multiport actionban false; fail2ban-client set sshd banip 203.0.113.13
 timeout 60 sh -c 'while /usr/local/lib/settle-alert-logins jails; do :; done'

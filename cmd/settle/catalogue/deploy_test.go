@@ -118,7 +118,7 @@ timeout 60 sh -c 'until [ "$(ps -o etimes= -p "$(systemctl show --value -p MainP
 func (w web) servePHP(t *testing.T) {
 	t.Helper()
 	example := strings.Replace(readExample(t, "sites.md", "## PHP"), "root:", "https: false\n          root:", 1)
-	w.save(t, "settle.yaml", "edition: 3\nname: web\nprune: true\nresources:\n"+example)
+	w.save(t, "settle.yaml", "name: web\nprune: true\nresources:\n"+example)
 	const ask = "curl -s http://blog.example.org"
 	w.expect(t, `mkdir blog; echo '<?php echo exec("id -un"), " ", $_SERVER["REQUEST_URI"];' >blog/index.php
 settle apply --strict; `+ask+"/a/b; "+ask+"/missing.php; "+ask+"/uploads/a.php", 0, "blog /a/b", "404 Not Found", "403 Forbidden")

@@ -48,7 +48,7 @@ rm /etc/ssh/ssh_host_ed25519_key*; ssh-keygen -A # both may have the key of the 
 systemctl restart systemd-user-sessions ssh`, i+1, key))
 	}
 	p.db1.Shell(t, "cp -r /home/ana/.ssh /root; rm /usr/bin/settle; ufw allow 22/tcp; ufw --force enable")
-	p.save(t, "settle.yaml", "edition: 3\nname: shop\nhosts: hosts.yaml\nprune: true\ninclude: [base.yaml]\n")
+	p.save(t, "settle.yaml", "name: shop\nhosts: hosts.yaml\nprune: true\ninclude: [base.yaml]\n")
 	p.save(t, "base.yaml", `vars: {password: {secret: true, required: true}}
 vars_from: secrets.yaml.age
 resources:

@@ -66,7 +66,7 @@ func (p project) declare(t *testing.T, resources ...string) {
 	if len(resources) > 0 {
 		list = "\n- " + strings.Join(resources, "\n- ")
 	}
-	p.save(t, "settle.yaml", "edition: 3\nname: "+filepath.Base(p.dir)+"\nprune: true\nresources:"+list+"\n")
+	p.save(t, "settle.yaml", "name: "+filepath.Base(p.dir)+"\nprune: true\nresources:"+list+"\n")
 }
 
 // expect runs a script in the project with sh -e, and returns its output.

@@ -105,8 +105,7 @@ func TestMonitor(t *testing.T) {
 	p.prepareMonitor(t)
 	p.expect(t, "echo hidden-word >/srv/word", 0)
 	declare := func(to, more string) {
-		p.save(t, "settle.yaml", `edition: 3
-name: shop
+		p.save(t, "settle.yaml", `name: shop
 prune: true
 vars: {word: {default: hidden-word, secret: true}}
 checks: {web: {command: systemctl is-active web, covers: service#web, patience: 0}}

@@ -13,7 +13,7 @@ func (w web) tunePostgres(t *testing.T) {
 	version := strings.TrimSpace(w.Shell(t, "ls /etc/postgresql"))
 	example := strings.NewReplacer("/17/", "/"+version+"/", "@17", "@"+version).Replace(readExample(t, "databases.md", "## Settings"))
 	declare := func(replacements ...string) {
-		w.save(t, "settle.yaml", "edition: 3\nname: web\nprune: true\nresources:\n  - postgres: [tuned: {password: long-enough}]\n"+
+		w.save(t, "settle.yaml", "name: web\nprune: true\nresources:\n  - postgres: [tuned: {password: long-enough}]\n"+
 			strings.NewReplacer(replacements...).Replace(example))
 	}
 	const valid = "work_mem = 8MB"

@@ -98,8 +98,7 @@ func (u upgrade) addPull(t *testing.T) {
 	t.Helper()
 	hostKey := u.server.Shell(t, `useradd -mp '*' git; runuser -u git -- git -C /home/git init -q --bare site.git
 install -D -o git /srv/git/authorized_keys /home/git/.ssh/authorized_keys; cat /etc/ssh/ssh_host_ed25519_key.pub`)
-	u.laptop.save(t, "pull.yaml", `edition: 3
-vars: {deploy_key: {secret: true, required: true}}
+	u.laptop.save(t, "pull.yaml", `vars: {deploy_key: {secret: true, required: true}}
 vars_from: pull.yaml.age
 resources:
 - pull: [shop: {url: "git@git.example.org:site.git", ref: deployed, schedule: "2199-01-01 00:00", key: "${var.deploy_key}", host_key: "`+strings.TrimSpace(hostKey)+`"}]

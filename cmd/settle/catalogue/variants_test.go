@@ -20,7 +20,7 @@ func TestNodeAndSftp(t *testing.T) {
 	p := newProject(t, machine.StartFrom(t, makeMinimalRoot(t, *guides, "trixie")), "server")
 	p.Install(t, "git python3 nodejs npm restic")
 	p.save(t, "hosts.yaml", "user: root\nhosts: [server.example.org]\n")
-	p.save(t, "settle.yaml", "edition: 3\nname: server\nhosts: hosts.yaml\nprune: true\ninclude:\n")
+	p.save(t, "settle.yaml", "name: server\nhosts: hosts.yaml\nprune: true\ninclude:\n")
 	p.expect(t, `printf '#!/bin/sh\nSETTLE_IDENTITY=/root/admin exec /share/settle "$@"\n' >/usr/bin/settle; chmod +x /usr/bin/settle
 systemd-id128 new >/etc/machine-id; systemctl restart systemd-journald
 echo "127.0.0.1 $(hostname) server.example.org storage.example.org" >>/etc/hosts
@@ -35,7 +35,7 @@ systemctl restart systemd-user-sessions ssh`, 0)
 
 func (p project) deployNode(t *testing.T) {
 	t.Helper()
-	p.save(t, "notes.yaml", "edition: 3\nresources:\n"+readExample(t, "application.md", "## Node.js"))
+	p.save(t, "notes.yaml", "resources:\n"+readExample(t, "application.md", "## Node.js"))
 	p.Shell(t, "sh "+p.share(t, "testdata/notes.sh")+` /srv/git/notes.git
 git config --system url./srv/git/.insteadOf https://git.example.org/; npm config set --global offline true`)
 	p.expect(t, "settle type add app; echo '  - notes.yaml' >>settle.yaml", 0)

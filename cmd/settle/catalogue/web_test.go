@@ -145,7 +145,7 @@ func (w web) refuseWrongValues(t *testing.T) {
 func (w web) deploy(t *testing.T) {
 	t.Helper()
 	w.guide.save(t, "hosts.yaml", "user: root\nhosts: [shop.example.org]\n")
-	w.guide.save(t, "settle.yaml", "edition: 3\nname: server\nhosts: hosts.yaml\nprune: true\ninclude:\n")
+	w.guide.save(t, "settle.yaml", "name: server\nhosts: hosts.yaml\nprune: true\ninclude:\n")
 	w.guide.expect(t, "cp ~/.ssh/id_ed25519.pub .recipients", 0)
 	w.guide.follow(t, readGuide(t, "application.md"), nil)
 	w.expect(t, "ufw show added", 0, "80/tcp", "443/tcp")
@@ -282,10 +282,9 @@ func (w web) renameApp(t *testing.T) {
 	w.declare(t, "app: [diary: {command: sleep infinity}]")
 	w.expect(t, "mv -T /var/lib/app-notes /var/lib/app-diary; settle apply; stat -c '%n %U' /var/lib/app-diary/data", 0, "data diary")
 
-	w.save(t, "app.yaml", "edition: 3\nresources: [app: [diary: {command: a}]]\n")
-	w.save(t, "backup.yaml", `edition: 3
-resources: [backup: [main: {repository: /r, password: long-enough, paths: ["${output.app.diary.data}"]}]]`)
-	w.save(t, "both.yaml", "edition: 3\ninclude: [file: app.yaml, file: backup.yaml]\n")
+	w.save(t, "app.yaml", "resources: [app: [diary: {command: a}]]\n")
+	w.save(t, "backup.yaml", `resources: [backup: [main: {repository: /r, password: long-enough, paths: ["${output.app.diary.data}"]}]]`)
+	w.save(t, "both.yaml", "include: [file: app.yaml, file: backup.yaml]\n")
 	w.expect(t, "settle validate both.yaml", 0)
 }
 

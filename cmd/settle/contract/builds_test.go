@@ -21,7 +21,6 @@ printf 'all: dist/a dist/b dist/.c\n' >Makefile
 printf '%s: src/%s\n\tmkdir -p dist && sed /^#/d $< >$@\n' dist/a a dist/b b dist/.c c >>Makefile
 echo 'rm -rf dist; mkdir dist; sed /^#/d src/a >dist/a; sed /^#/d src/b >dist/b; sed /^#/d src/c >dist/.c' >build
 cat >settle.yaml <<END
-edition: 3
 name: site
 defaults:
   exec: {provider: shell}

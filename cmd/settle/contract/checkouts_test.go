@@ -30,7 +30,6 @@ if [ -e ../kill ] && [ "\$aside" ]; then rm ../kill; echo half >dist/app; kill -
 mkdir -p dist; cp -p src/tool dist/tool; $BUILD
 END
 cat >settle.yaml <<'END'
-edition: 3
 name: site
 defaults:
   exec: {provider: shell}

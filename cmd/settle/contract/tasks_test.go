@@ -20,7 +20,6 @@ const taskProject = `git init -q; echo 0 | tee conf >schema; echo good-0 | tee a
 echo 'if [ -e ../kill-$name ]; then kill -9 $PPID $$; fi; test ! -e ../fail-$name' >end
 echo 'settle task test:unit; settle task --force deploy; test $? = 75 || touch ../nested' >hook
 cat >settle.yaml <<END
-edition: 3
 defaults:
   exec: {provider: shell}
 checks:

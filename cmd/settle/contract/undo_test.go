@@ -64,8 +64,7 @@ func TestUndoInAMachine(parent *testing.T) {
 }
 
 // fillingManifest has more files than a manifest has records, and a command that may fill the disk of the state.
-const fillingManifest = `edition: 3
-name: full
+const fillingManifest = `name: full
 vars: {text: old}
 checks: {site: {command: grep -qv broken f0, patience: 0}}
 resources:
@@ -130,7 +129,7 @@ func (h *history) editAndUndo() {
 
 // applyEdit applies a new manifest. Only the last edit may end with a kill: the next run would take its record.
 func (h *history) applyEdit(isLast bool) {
-	e := edit{manifest: "name: random\nedition: 3\n" + formatResources(h.chooseResources()), before: h.describe(), runs: len(h.runs)}
+	e := edit{manifest: "name: random\n" + formatResources(h.chooseResources()), before: h.describe(), runs: len(h.runs)}
 	if open, _ := filepath.Glob(h.Outside + "/state/random/undo/*.open"); len(open) > 0 { // a postponed refresh makes one run of both
 		last := h.edits[len(h.edits)-1]
 		h.edits, e.before, e.runs, e.wasKilled = h.edits[:len(h.edits)-1], last.before, last.runs, last.wasKilled

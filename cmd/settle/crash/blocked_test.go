@@ -33,8 +33,7 @@ func TestSignalsEndABlockedRun(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			b := newBlockedRun(t, `edition: 3
-resources:
+			b := newBlockedRun(t, `resources:
   - exec:
       - open: {command: ln -sf leased late}
       - work: `+c.work+`
@@ -54,7 +53,7 @@ resources:
 	}
 	t.Run("a second signal outside of a resource", func(t *testing.T) {
 		t.Parallel()
-		b := newBlockedRun(t, "edition: 3\nresources: [exec: [a: {command: 'true'}]]\n")
+		b := newBlockedRun(t, "resources: [exec: [a: {command: 'true'}]]\n")
 		b.interrupt([]os.Signal{unix.SIGINT, unix.SIGTERM}, "apply", "--ci", "github")
 	})
 }

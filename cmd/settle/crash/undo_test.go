@@ -19,8 +19,7 @@ var undoStride = flag.Int("undo-stride", 12,
 
 // shopManifest replaces a small and a large file, edits one, renames one with its directory, and reloads.
 // The check fails with the version "broken".
-const shopManifest = `edition: 3
-name: shop
+const shopManifest = `name: shop
 prune: true
 vars: {version: old}
 checks:

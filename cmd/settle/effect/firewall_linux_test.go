@@ -5,7 +5,7 @@ import "testing"
 func (h host) testKeptRule(t *testing.T) {
 	const kept = "left behind: ufw_rule#ssh"
 	allow := func(from string) {
-		h.declare(t, "edition: 3\nprune: true", "ufw_rule: [ssh: {port: 22, protocol: tcp, from: "+from+"}]", "file: [/srv/other: {content: a}]")
+		h.declare(t, "prune: true", "ufw_rule: [ssh: {port: 22, protocol: tcp, from: "+from+"}]", "file: [/srv/other: {content: a}]")
 	}
 	expectSilence := func(line string) {
 		t.Helper()

@@ -7,7 +7,7 @@ import (
 )
 
 const (
-	pruning = "edition: 3\nprune: true"
+	pruning = "prune: true"
 	staying = "file: [/srv/other: {content: a}]"
 )
 

@@ -71,9 +71,13 @@ func (h host) testSettings(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			defer h.Shell(t, "cp /srv/stock /etc/ssh/sshd_config; rm -f /etc/ssh/sshd_config.d/*")
 			h.Shell(t, "cd /etc/ssh; "+c.before)
-			h.declare(t, "edition: 2", c.resource)
-			out := h.expect(t, "settle apply --strict && /usr/sbin/sshd -t", 0, "1 changed", c.note)
-			if got, want := strings.Count(out, "note:"), min(len(c.note), 1); got != want {
+			h.declare(t, "undo: never", c.resource)
+			apply := "settle apply --strict"
+			if c.name == "overridden" { // this finding is a warning
+				apply = "settle apply"
+			}
+			out := h.expect(t, apply+" && /usr/sbin/sshd -t", 0, "1 changed", c.note)
+			if got, want := strings.Count(out, "note:")+strings.Count(out, "warning:"), min(len(c.note), 1); got != want {
 				t.Errorf("%d notes, want %d:\n%s", got, want, out)
 			}
 			h.expect(t, "settle apply", 0, "!sshd -T")
@@ -85,7 +89,7 @@ func (h host) testSocket(t *testing.T) {
 	h.Shell(t, "systemctl -q disable --now ssh.service; systemctl -q enable --now ssh.socket")
 	apply := func(address, text string) {
 		t.Helper()
-		h.declare(t, "edition: 3", dropIn("a.conf", "ListenAddress "+address))
+		h.declare(t, "", dropIn("a.conf", "ListenAddress "+address))
 		h.expect(t, "settle apply --strict", 0, text)
 	}
 	apply("0.0.0.0", "!note:")
@@ -110,7 +114,7 @@ echo 'ana ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/ana`)
 		{overSSH + " --next-login ana@", noRoot, silent},
 		{"", noRoot, silent},
 	} {
-		h.declare(t, "edition: 3", c.resource)
+		h.declare(t, "", c.resource)
 		h.expect(t, "mkdir -p /srv/site; cp settle.yaml /srv/site; cd /srv/site; settle plan --strict "+c.flags, 0, c.text)
 	}
 }

@@ -7,7 +7,7 @@ import (
 
 func (h host) testSudoers(t *testing.T) {
 	const (
-		auto         = "edition: 3\nprune: true"
+		auto         = "prune: true"
 		right, wrong = "backup ALL=(ALL) NOPASSWD: /bin/true", "backup ALL=(ALL NOPASSWD: /bin/true"
 	)
 	file := func(name, rule string) string {
@@ -48,7 +48,7 @@ func (h host) testSudoers(t *testing.T) {
 	}
 	t.Run("a note without undo", func(t *testing.T) {
 		defer h.Shell(t, cleanUp)
-		h.declare(t, "edition: 1", file("a", wrong))
+		h.declare(t, "undo: never", file("a", wrong))
 		h.expect(t, "settle apply --strict", 0, "note:", "visudo refuses /etc/sudoers.d/a:1:")
 		h.expect(t, "settle apply", 0, "!visudo")
 	})

@@ -13,8 +13,7 @@ import (
 )
 
 // leaking prints each kind of secret. The token contains the declared secret.
-const leaking = `edition: 3
-name: leaking
+const leaking = `name: leaking
 secrets: [LOGIN, ACCOUNT]
 checks:
   site: {provider: shell, command: echo marker $LOGIN $NPM_TOKEN $FIELD; false, patience: 0}

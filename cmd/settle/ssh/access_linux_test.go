@@ -107,7 +107,7 @@ systemctl show -p UnitFileState ssh | grep -q =enabled || systemctl daemon-reloa
 func tryRowsOfAccess(t *testing.T, m *machine.Machine) {
 	t.Helper()
 	m.Shell(t, accessShell+`rm /etc/ssh/sshd_config.d/*; tar -C / -cf saved.tar home/ana etc/shadow etc/sudoers.d etc/pam.d etc/systemd/system
-echo '{edition: 3, vars: {login: false}, access: {admins: ana, from: [203.0.113.10, "2001:db8::10"], login: "${var.login}"}}' >rows.yaml`)
+echo '{vars: {login: false}, access: {admins: ana, from: [203.0.113.10, "2001:db8::10"], login: "${var.login}"}}' >rows.yaml`)
 	for _, row := range accessRows {
 		test := "settle access rows.yaml"
 		if row.logsIn {

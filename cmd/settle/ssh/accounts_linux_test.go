@@ -62,7 +62,7 @@ func (b box) testSudo(t *testing.T) {
 	b.expect(t, "echo wrong | settle apply --ssh bob@h --ask-sudo app/settle.yaml", 1, `sudo does not accept the password`)
 	b.expect(t, "echo 'open sesame' | settle apply --ssh bob@h,admin@h --ask-sudo --batch 1 app/settle.yaml", 0, `^bob@h +1 changed`, `^admin@h +0 changed`)
 	b.Shell(t, "grep -x root /root/user")
-	b.expect(t, `mkdir mixed; printf 'edition: 3\nname: mixed\nhosts: hosts\nresources: [file: [user: {path: "${env.HOME}/mixed", content: a}]]' >mixed/settle.yaml
+	b.expect(t, `mkdir mixed; printf 'name: mixed\nhosts: hosts\nresources: [file: [user: {path: "${env.HOME}/mixed", content: a}]]' >mixed/settle.yaml
 		printf 'bob@h ansible_become_password="open sesame"\nann@h ansible_become=false' >mixed/hosts
 		echo wrong | settle apply --ask-sudo mixed/settle.yaml`, 0, `^bob@h +1 changed`, `^ann@h +1 changed`)
 	b.Shell(t, "test -f /root/mixed -a -f /home/ann/mixed")
@@ -75,12 +75,13 @@ func (b box) testHostKeys(t *testing.T) {
 		75, `IDENTIFICATION HAS CHANGED`, `^ann@h +unreachable: Host key verification failed`)
 	// On a terminal ssh asks once, and the second host finds the answer.
 	b.expect(t, waitFor+`export NO_COLOR=1 SETTLE_SSH='ssh -o UserKnownHostsFile=~/new'
-		{ waitfor 'grep -qs yes/no screen'; echo yes; waitfor 'grep -q "bob@h  *nothing" screen'; } | script -qefc 'settle plan --ssh ann@h,bob@h app/settle.yaml' screen`,
-		0, `^ann@h +nothing to do`, `^bob@h +nothing to do`)
+		{ waitfor 'grep -qs yes/no screen'; echo yes; waitfor 'grep -q "bob@h: nothing" screen'; } | script -qefc 'settle plan --ssh ann@h,bob@h app/settle.yaml' screen`,
+		0, `^ann@h, bob@h: nothing to do`)
 }
 
+// testCut kills the only ssh process. With undo, a second ssh process would test the login.
 func (b box) testCut(t *testing.T) {
-	b.expect(t, waitFor+`SETTLE_SSH='echo $$ >pid; exec ssh' settle apply --ssh ann@h,admin@h --batch 1 --var wait=true app/settle.yaml &
+	b.expect(t, waitFor+`SETTLE_SSH='echo $$ >pid; exec ssh' settle apply --ssh ann@h,admin@h --batch 1 --undo never --var wait=true app/settle.yaml &
 		waitfor 'test -e /home/ann/waits'; kill -KILL $(cat pid); wait $!`, 75, `^ann@h +the connection broke`, `^admin@h +not started`)
 	b.Shell(t, waitFor+"touch /home/ann/go; waitfor 'test -e /home/ann/ended'")
 	b.expect(t, "settle apply --ssh ann@h --lock-timeout 1m app/settle.yaml", 0)

@@ -6,8 +6,7 @@ import (
 	"github.com/settle-cm/settle/testdata/machine"
 )
 
-const firewallsManifest = `edition: 3
-name: firewalls
+const firewallsManifest = `name: firewalls
 vars: {nftables: stopped, site: up, ufw: true}
 checks:
   site: {command: grep -q up page, patience: 0}

@@ -11,7 +11,7 @@ import (
 const keysShell = `export PATH=/share:$PATH; unset SSH_CONNECTION SSH_CLIENT SUDO_USER; mkdir -p /root/keys; cd /root/keys
 key() { echo "authorized_key: [$1: {user: ${USER_OF_KEY:-kim}, key: '$(cat $2.pub)', $3}]"; }
 write() {
-  printf '%s\n' 'edition: 3' 'prune: true' "$TOP" 'checks: {site: {command: test ! -e /etc/bad, patience: 10ms}}' resources:
+  printf '%s\n' 'prune: true' "$TOP" 'checks: {site: {command: test ! -e /etc/bad, patience: 10ms}}' resources:
   printf -- '- %s\n' "$@" "user: [kim: {$KIM}]"
 } >settle.yaml
 run() { write "$@"; settle apply $FLAGS; echo "exit $?"; }
@@ -98,7 +98,7 @@ var keyRuns = []struct {
 // Its manifest asks no checks, and nobody logs in, so these runs are cheap.
 const listShell = `team() {
   keys=$(for name in $1; do printf '%s,' "$(cat $name.pub)"; done); shift
-  { printf '%s\n' 'edition: 2' 'prune: true' "name: ${NAME:-team}" "$TOP" resources:
+  { printf '%s\n' 'prune: true' "name: ${NAME:-team}" "${TOP:-undo: never}" resources:
     printf -- '- %s\n' "$@" ${keys:+"authorized_key: [team: {user: nobody, path: $PWD/list, key: [$keys], $OWN}]"}; } >${NAME:-team}.yaml
   settle apply ${NAME:-team}.yaml; echo has: $(cut -d' ' -f3 list)
 }

@@ -58,7 +58,7 @@ E
 
 // applying returns the script that applies some resources under a name of their own.
 func applying(name, resources, command string) string {
-	return "mkdir -p " + name + "; cd " + name + "; cat >settle.yaml <<'E'\nedition: 3\nresources:\n" + resources + "E\n" + command
+	return "mkdir -p " + name + "; cd " + name + "; cat >settle.yaml <<'E'\nresources:\n" + resources + "E\n" + command
 }
 
 func TestLoginAfterARun(t *testing.T) {

@@ -11,7 +11,7 @@ import (
 const outsidersShell = `mkdir -p ../outsiders; cp *.key *.pub ../outsiders; cd ../outsiders
 admin() { echo "user: [$1: {shell: /bin/bash, ssh_keys: ['$(cat ${2:-$1}.key.pub)']}]"; }
 write() {
-  printf '%s\n' 'edition: 3' "name: ${NAME:-outsiders}" 'prune: true' "access: {admins: [${ADMINS:-ana}], from: [${FROM:-203.0.113.10}], $ACCESS}" resources:
+  printf '%s\n' "name: ${NAME:-outsiders}" 'prune: true' "access: {admins: [${ADMINS:-ana}], from: [${FROM:-203.0.113.10}], $ACCESS}" resources:
   printf -- '- %s\n' "$(admin ana $ANA)" "$@"
 } >settle.yaml
 run() { write "$@"; settle apply $FLAGS >said 2>&1; code=$?; cat said; echo "exit $code"; }

@@ -62,8 +62,8 @@ func (b box) testJumpHost(t *testing.T) {
 	b.expect(t, waitFor+`printf '#!/bin/sh\necho >>questions; echo sesame\n' >ask; chmod +x ask; cp key locked; ssh-keygen -q -p -N sesame -f locked
 		{ printf 'Host far\n  ProxyJump ann@h\n'; sed 's/key$/locked/' .ssh/config; } >jump
 		export SSH_ASKPASS=~/ask SSH_ASKPASS_REQUIRE=force NO_COLOR=1 SETTLE_SSH='ssh -F jump'
-		waitfor 'grep -qs "bob@far  *nothing" far' | script -qefc 'settle plan --ssh ann@far,bob@far app/settle.yaml' far; echo; echo "$(wc -l <questions) questions"`,
-		0, `^ann@far +nothing to do`, `^bob@far +nothing to do`, `^4 questions`)
+		waitfor 'grep -qs "bob@far: nothing" far' | script -qefc 'settle plan --ssh ann@far,bob@far app/settle.yaml' far; echo; echo "$(wc -l <questions) questions"`,
+		0, `^ann@far, bob@far: nothing to do`, `^4 questions`)
 }
 
 // testControlMaster types Ctrl-C, at which the client of a master would end.
@@ -74,8 +74,7 @@ func (b box) testControlMaster(t *testing.T) {
 		TERM=xterm script -qefc 'exec settle apply --ssh bob@h --var wait=true app/settle.yaml' shared`, 130, `1 interrupted`)
 }
 
-const rebooting = `edition: 2
-name: rebooting
+const rebooting = `name: rebooting
 resources:
   - exec:
       - before: {command: "sh -c 'cat /proc/sys/kernel/random/boot_id >>/root/before'"}

@@ -22,7 +22,7 @@ func startDesk(t *testing.T, commands string, files ...string) *desk {
 	t.Helper()
 	t.Parallel()
 	dir := t.TempDir()
-	const head = "edition: 3\nvars: {word: {default: correct-horse, secret: true}}\ndefaults: {exec: {provider: shell}}\nresources:\n- exec:"
+	const head = "vars: {word: {default: correct-horse, secret: true}}\ndefaults: {exec: {provider: shell}}\nresources:\n- exec:"
 	writeFile(t, filepath.Join(dir, "settle.yaml"), head+strings.ReplaceAll(commands, "\n", "\n  ")+"\n")
 	for i := 0; i < len(files); i += 2 {
 		writeFile(t, filepath.Join(dir, files[i]), files[i+1])

@@ -11,7 +11,7 @@ import (
 func TestTaskPassesOutputThrough(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	writeFile(t, filepath.Join(dir, "settle.yaml"), "edition: 3\nresources:\n  - exec:\n      - build: {command: sh build.sh}\n")
+	writeFile(t, filepath.Join(dir, "settle.yaml"), "resources:\n  - exec:\n      - build: {command: sh build.sh}\n")
 	writeFile(t, filepath.Join(dir, "build.sh"), `await() { until test -e "$1"; do sleep 0.05; done; }
 printf '\033[31mred\033[0m\n'; echo warning >&2; printf 'at 10%%'
 await first

@@ -130,7 +130,7 @@ func TestNamesThatMustNotReachSSH(t *testing.T) {
 
 func TestLimit(t *testing.T) {
 	t.Parallel()
-	inv, err := Read(Options{Edition: 2}, File{Path: "h", Data: []byte("[web]\nweb[1:3]\n[eu]\nweb1\nana@db:23\n[empty]\n")})
+	inv, err := Read(Options{}, File{Path: "h", Data: []byte("[web]\nweb[1:3]\n[eu]\nweb1\nana@db:23\n[empty]\n")})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -156,22 +156,6 @@ func TestLimit(t *testing.T) {
 	}
 }
 
-func TestEdition1RefusesPositionsThatAreNamesToo(t *testing.T) {
-	t.Parallel()
-	inv, err := Read(Options{}, File{Path: "h", Data: []byte("[web]\nweb[1:3]\n[db]\ndb[0:2]\n[eu]\nweb1\n")})
-	if err != nil {
-		t.Fatal(err)
-	}
-	for limit, isRefused := range map[string]bool{
-		"web[1:2]": true, "web[1]": true, "!web[1]": true,
-		"web[0]": false, "web[1:]": false, "web[-1]": false, "db[1:2]": false, "eu[0]": false,
-	} {
-		if _, err := inv.Limit([]string{limit}); (err != nil) != isRefused {
-			t.Errorf("%s: %v", limit, err)
-		}
-	}
-}
-
 func TestAHostGetsOnlyItsValues(t *testing.T) {
 	t.Parallel()
 	const own = `
@@ -188,7 +172,7 @@ func TestAHostGetsOnlyItsValues(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	values := inv.Hosts[1].ListValues(nil)
+	values := inv.Hosts[1].ListValues(func(string) bool { return false })
 	if len(values) != 3 || values[1].Path != "site/web.age" || values[1].Text != nil || strings.Contains(string(values[0].Text)+string(values[2].Text), "other") {
 		t.Fatalf("values: %v", values)
 	}

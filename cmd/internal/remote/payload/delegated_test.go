@@ -43,7 +43,7 @@ func TestWhatTheControllerMustEvaluate(t *testing.T) {
 		"an argument in the project":     {provisions("helper_on: controller, helper: ../helper --key=private"), "the hosts would get private"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			p, _ := open(t, files{"settle.yaml": row.manifest, "private": "a b", "part.yaml": provisions(perHost), "types/node/type.yaml": "edition: 3\n" + provisions(perHost)})
+			p, _ := open(t, files{"settle.yaml": row.manifest, "private": "a b", "part.yaml": provisions(perHost), "types/node/type.yaml": provisions(perHost)})
 			p.Calls.AreAllowed = true
 			problems, refused := p.Check(t.Context())
 			if (refused == nil) != (row.want == "") || !strings.Contains(problems.Error(), row.want) {

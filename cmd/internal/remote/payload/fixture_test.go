@@ -19,11 +19,9 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/encrypted/vault"
 	"github.com/settle-cm/settle/cmd/internal/exit"
-	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/remote/client"
 	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
-	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -83,8 +81,8 @@ func encrypt(t *testing.T, text string, key *age.X25519Identity) string {
 	return data.String()
 }
 
-// enter writes a project, makes it the working directory, and returns the options of a run in it. The manifest is of
-// edition 3 unless it says otherwise, and the file inventory has twoHosts unless the project has one.
+// enter writes a project, makes it the working directory, and returns the options of a run in it. The file inventory
+// has twoHosts unless the project has one.
 func enter(t *testing.T, written files) Options {
 	t.Helper()
 	top := t.TempDir()
@@ -110,8 +108,6 @@ func enter(t *testing.T, written files) Options {
 			text = encrypt(t, text, other)
 		case strings.HasSuffix(name, ".age"):
 			text = encrypt(t, text, key)
-		case name == "settle.yaml" && !strings.HasPrefix(text, "edition:"):
-			text = "edition: 3\n" + text
 		}
 		must(t, os.WriteFile(name, []byte(text), 0o600))
 	}
@@ -150,10 +146,8 @@ func open(t *testing.T, written files, options ...option) (*Payload, *exit.Refus
 	}
 	inv, err := hosts.FromNames("--ssh", []string{"web1", "db1"})
 	if o.Sources != nil {
-		manifest, _ := os.ReadFile(o.Path)
 		list, _ := os.ReadFile(o.Sources[0])
-		edition := project.ReadHead(manifests.Source{Bytes: manifest}).Edition
-		inv, err = hosts.Read(hosts.Options{Edition: edition, VarsDirs: []string{"."}, Vault: o.Vault}, hosts.File{Path: o.Sources[0], Data: list})
+		inv, err = hosts.Read(hosts.Options{VarsDirs: []string{"."}, Vault: o.Vault}, hosts.File{Path: o.Sources[0], Data: list})
 	}
 	must(t, err)
 	inv.FindLogins(inv.Hosts)

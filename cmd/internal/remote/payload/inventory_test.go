@@ -35,7 +35,6 @@ func TestVariablesOfAnAnsibleInventoryThatAHostGets(t *testing.T) {
 		{name: "all if a lookup may depend on a fact of your own", manifest: ownFact + rendersJinja, template: "{{ lookup('vars', 'key_' ~ host.stage) }}", want: "alpha beta live", note: "all of its clear variables"},
 		{name: "a lookup in a comment does not count", manifest: ownFact + rendersJinja, template: "{{ host.stage }} {# lookup('vars', x) #}"},
 		{name: "with an include on the host, all but Ansible's passwords", manifest: "include: /etc/site.yaml\n", want: "alpha beta live", note: "all of its clear variables"},
-		{name: "none in edition 1", manifest: "edition: 1\nvars: {alpha: ''}\n"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			v := prepareHost(t, openValid(t, files{"settle.yaml": c.manifest, "out.j2": c.template, "group_vars/all.yml": values}), 0)
@@ -96,7 +95,7 @@ func TestValuesOfAnotherHost(t *testing.T) {
 }
 
 func TestWhatAHostKnowsOfTheInventory(t *testing.T) {
-	project := files{"settle.yaml": "edition: 2\n" + writes("groups"), "group_vars/all.yml": seal("a: 1", password)}
+	project := files{"settle.yaml": writes("groups"), "group_vars/all.yml": seal("a: 1", password)}
 	v := prepareHost(t, openValid(t, project, withoutPassword), 0)
 	if got := fmt.Sprint(v.Inventory.ClosedVaults); got != "[group_vars/all.yml]" {
 		t.Errorf("the closed vaults are %s", got)
@@ -118,18 +117,17 @@ func TestHostsThatAreStopped(t *testing.T) {
 		o.Inputs.VarFiles = []manifests.ValueFile{{Path: "given.yaml", Bytes: []byte("alpha: 2")}}
 	}
 	for _, c := range []struct {
-		name, edition, file, text string
-		option                    option
-		want                      string
+		name, file, text string
+		option           option
+		want             string
 	}{
-		{"a closed vault might override a variable", "3", "group_vars/web.yml", closed, nil, "group_vars/web.yml: it may hold alpha"},
-		{"--var outranks the vault", "3", "group_vars/web.yml", closed, withVar, "<nil>"},
-		{"--var-file outranks the vault", "3", "group_vars/web.yml", closed, withFile, "<nil>"},
-		{"before edition 3 the host runs", "2", "group_vars/web.yml", closed, nil, "<nil>"},
-		{"a login setting cannot come from an .age file", "3", "group_vars/web.yml.age", "ansible_user: ana", nil, "group_vars/web.yml.age sets a part of the login"},
+		{"a closed vault might override a variable", "group_vars/web.yml", closed, nil, "group_vars/web.yml: it may hold alpha"},
+		{"--var outranks the vault", "group_vars/web.yml", closed, withVar, "<nil>"},
+		{"--var-file outranks the vault", "group_vars/web.yml", closed, withFile, "<nil>"},
+		{"a login setting cannot come from an .age file", "group_vars/web.yml.age", "ansible_user: ana", nil, "group_vars/web.yml.age sets a part of the login"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			p := openValid(t, files{"settle.yaml": "edition: " + c.edition + "\nvars: {alpha: 0}\n", c.file: c.text}, withoutPassword, c.option)
+			p := openValid(t, files{"settle.yaml": "vars: {alpha: 0}\n", c.file: c.text}, withoutPassword, c.option)
 			p.StopForVaults()
 			if got := fmt.Sprint(p.selected[0].Stopped); !strings.HasPrefix(got, c.want) {
 				t.Errorf("web1: got %s, want %s", got, c.want)
@@ -142,62 +140,29 @@ func TestHostsThatAreStopped(t *testing.T) {
 }
 
 func TestWarningsOfTheInventory(t *testing.T) {
-	const first, third = "edition: 1\nvars: {domain: a}\n", "vars: {domain: a}\n"
-	const sops = "domain: ENC[AES256_GCM,data:YQ==,iv:YQ==,tag:YQ==,type:str]"
-	inEnvironment := func(t *testing.T, _ *Options) {
-		t.Helper()
-		t.Setenv("SETTLE_VAR_domain", "b")
-	}
+	const declares = "vars: {domain: a}\n"
 	for _, c := range []struct {
 		name, manifest, values string
 		option                 option
 		want                   string
 		isWarning              bool
 	}{
-		{name: "a variable that settle reads", manifest: third, values: "domain: b"},
-		{name: "a login setting", manifest: first, values: "ansible_ssh_user: ana"},
-		{name: "ansible_password has no effect", manifest: third, values: "ansible_password: abc", want: "from group_vars and host_vars; ssh asks on a terminal"},
-		{name: "a misspelt variable", manifest: third, values: "domian: b", want: `no variable is called domian; did you mean "domain"?`},
-		{name: "not beside the right name", manifest: third, values: "domain: a\ndomains: b"},
-		{name: "not one that the manifest mentions", manifest: third + "# domains\n", values: "domains: b"},
-		{name: "a closed vault", manifest: third, values: seal("a: 1", password), option: withoutPassword, want: "group_vars/all.yml", isWarning: true},
-		{name: "--ssh gives no groups", manifest: third + "hosts: inventory\n", option: withSSH, want: "select them with --limit", isWarning: true},
-		{name: "edition 1 does not read a declared variable", manifest: first, values: "domain: b", want: "write edition: 2, or give it with --var", isWarning: true},
-		{name: "unless the environment gives it anyway", manifest: first, values: "domain: b", option: inEnvironment},
-		{name: "or the manifest reads the file itself", manifest: first + "vars_from: group_vars/all.yml\n", values: "domain: b"},
-		{name: "no edition reads a value of sops", manifest: first + "vars_from: own.yaml\n", values: sops},
-		{name: "a value of sops that nothing else gives", manifest: first, values: sops, want: "does not read domain", isWarning: true},
-		{name: "edition 1 does not read ansible_become", manifest: first, values: "ansible_become: true", want: "give --sudo"},
-		{name: "edition 1 does not read options of ssh", manifest: first, values: "ansible_ssh_common_args: -4", want: "as ~/.ssh/config says"},
-		{name: "edition 3 reads both", manifest: third, values: "ansible_become: true\nansible_ssh_common_args: -4"},
+		{name: "a variable that settle reads", manifest: declares, values: "domain: b"},
+		{name: "a login setting", manifest: declares, values: "ansible_ssh_user: ana"},
+		{name: "ansible_password has no effect", manifest: declares, values: "ansible_password: abc", want: "from group_vars and host_vars; ssh asks on a terminal"},
+		{name: "a misspelt variable", manifest: declares, values: "domian: b", want: `no variable is called domian; did you mean "domain"?`},
+		{name: "not beside the right name", manifest: declares, values: "domain: a\ndomains: b"},
+		{name: "not one that the manifest mentions", manifest: declares + "# domains\n", values: "domains: b"},
+		{name: "a closed vault", manifest: declares, values: seal("a: 1", password), option: withoutPassword, want: "group_vars/all.yml", isWarning: true},
+		{name: "--ssh gives no groups", manifest: declares + "hosts: inventory\n", option: withSSH, want: "select them with --limit", isWarning: true},
+		{name: "ansible_become and options of ssh are read", manifest: declares, values: "ansible_become: true\nansible_ssh_common_args: -4"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			got := openValid(t, files{"settle.yaml": c.manifest, "group_vars/all.yml": c.values, "own.yaml": "domain: c"}, c.option).WarnOfInventory(false)
+			got := openValid(t, files{"settle.yaml": c.manifest, "group_vars/all.yml": c.values}, c.option).WarnOfInventory()
 			wantOne(t, got, c.want)
 			if len(got) > 0 && got[0].Note == c.isWarning {
 				t.Errorf("it is a note: %t", got[0].Note)
 			}
-		})
-	}
-}
-
-func TestNotesOnWhatEdition1Sends(t *testing.T) {
-	many := files{".gitignore": "*.log"}
-	for n := range 12 {
-		many[fmt.Sprintf("%02d.log", n)] = ""
-	}
-	for _, c := range []struct {
-		name    string
-		project files
-		want    string
-	}{
-		{"the hosts get files that git ignores", many, "08.log, 09.log and 2 others"},
-		{"the hosts do not get other inventories", files{"hosts.ini": "web1"}, "other inventories and their values: hosts.ini"},
-		{"the values of their own inventory have no note", files{"group_vars/all.yml": ""}, ""},
-	} {
-		t.Run(c.name, func(t *testing.T) {
-			c.project["settle.yaml"] = "edition: 1\n"
-			wantOne(t, openValid(t, c.project).NoteEdition(), c.want)
 		})
 	}
 }
@@ -249,5 +214,5 @@ func TestAFileForAnOutdatedListOfRecipientsHasANote(t *testing.T) {
 		list += key.Recipient().String() + "\n"
 	}
 	p := openValid(t, files{"settle.yaml": "", "group_vars/.recipients": list, "group_vars/all.yml.age": "a: 1"})
-	wantOne(t, p.WarnOfInventory(false), "rekey")
+	wantOne(t, p.WarnOfInventory(), "rekey")
 }

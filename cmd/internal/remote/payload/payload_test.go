@@ -154,7 +154,7 @@ func TestFilesThatAHostGets(t *testing.T) {
 
 func TestTheRequestHasTheNamesAfterTheirExpressions(t *testing.T) {
 	v := prepareHost(t, openValid(t, files{"settle.yaml": "vars: {a: live}\nname: shop-${var.a}\nrenamed_from: old-${var.a}\n"}), 0)
-	if want := (wire.Project{Name: "shop-live", FormerName: "old-live", Edition: 3}); v.Project != want {
+	if want := (wire.Project{Name: "shop-live", FormerName: "old-live"}); v.Project != want {
 		t.Errorf("got %+v", v.Project)
 	}
 }
@@ -192,7 +192,6 @@ func TestFilesOfARelease(t *testing.T) {
 		want    string // the files, the warnings and the error
 	}{
 		{"no inventory, and no values of one", files{"settle.yaml": "", "group_vars/all.yml": "a: 1"}, "[settle.yaml] [] <nil>"},
-		{"edition 1 keeps back no inventory", files{"settle.yaml": "edition: 1\n"}, "[inventory settle.yaml] [] <nil>"},
 		{"a link that leads out stays behind", files{"settle.yaml": "", "out": "-> ../key"}, "[settle.yaml] [out: the hosts do not get this file, because it is a link"},
 		{"a template finds no other host", files{"settle.yaml": rendersJinja, "out.j2": "{% for h in groups.all %}{{ hostvars[h].inventory_hostname }}{% endfor %}"}, "finds only itself"},
 		{"the manifest must not be ignored", files{"settle.yaml": "", ".settleignore": "*.yaml"}, "[] [] .settleignore names the manifest"},

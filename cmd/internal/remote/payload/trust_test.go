@@ -33,7 +33,7 @@ func TestNoteOnAnInventoryFromTheHost(t *testing.T) {
 		"a helper on the host":          {provisions(`helper: helper, inventory: {a: "${env.HOME}"}`), ""},
 	} {
 		t.Run(name, func(t *testing.T) {
-			role := "edition: 3\nvars: {label: {type: string}}\n" + with(`a: "${var.label}"`)
+			role := "vars: {label: {type: string}}\n" + with(`a: "${var.label}"`)
 			wantOne(t, openValid(t, files{"settle.yaml": row.manifest, "types/node/type.yaml": role}).WarnOfHelpers(), row.want)
 		})
 	}

@@ -3,6 +3,7 @@ package rollout
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -18,20 +19,17 @@ func TestAHostThatDoesNotReboot(t *testing.T) {
 	for _, c := range []struct {
 		name    string
 		timeout time.Duration
-		isHeld  bool
-		notes   int
 		want    string
 	}{
-		{"it fails after --reboot-timeout", time.Millisecond, true, 0, "the host is not back 1ms after the reboot of exec#reboot (--reboot-timeout): the host has not rebooted"},
-		{"in edition 1 it gets a note", time.Millisecond, false, 1, "<nil>"},
-		{"with --reboot-timeout 0 settle does not wait", 0, true, 0, "<nil>"},
+		{"it fails after --reboot-timeout", time.Millisecond, "the host is not back 1ms after the reboot of exec#reboot (--reboot-timeout): the host has not rebooted"},
+		{"with --reboot-timeout 0 settle does not wait", 0, "<nil>"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			r := newRun(t, "web1")
 			r.RebootTimeout = c.timeout
-			connect(t, r, "true").reboot = wire.Reboot{ID: "exec#reboot", Boot: "1", IsHeld: c.isHeld}
+			connect(t, r, "true").reboot = wire.Reboot{ID: "exec#reboot", Boot: "1"}
 			result, err := r.outlast(t.Context(), 0, client.Result{}, nil)
-			if fmt.Sprint(err) != c.want || len(result.Report.Warnings) != c.notes {
+			if fmt.Sprint(err) != c.want || len(result.Report.Warnings) > 0 {
 				t.Errorf("got %v, with the notes %v", err, result.Report.Warnings)
 			}
 		})
@@ -44,7 +42,7 @@ func TestAfterARebootSettleUsesTheNextLogin(t *testing.T) {
 	s := connect(t, r, "true")
 	s.reboot = wire.Reboot{ID: "exec#reboot", Boot: "1"}
 	s.watch = &watch{confirmed: hosts.Login{Address: "web1", User: "ana"}}
-	if _, err := r.outlast(t.Context(), 0, client.Result{}, nil); err != nil || r.Hosts[0].User != "ana" {
+	if _, err := r.outlast(t.Context(), 0, client.Result{}, nil); !strings.Contains(fmt.Sprint(err), "is not back") || r.Hosts[0].User != "ana" {
 		t.Errorf("got %+v, %v", r.Hosts[0].Login, err)
 	}
 }

@@ -110,16 +110,14 @@ func TestDecrypt(t *testing.T) {
 func TestWatchReboot(t *testing.T) {
 	for _, tt := range []struct {
 		name, wantErr        string
-		edition              int
 		isComing, isCanceled bool
 	}{
-		{name: "the command fails", edition: 2, isCanceled: true},
-		{name: "edition 1 does not wait", edition: 1, isComing: true},
-		{name: "no reboot follows", edition: 2, isComing: true, isCanceled: true, wantErr: "has not rebooted"},
+		{name: "the command fails", isCanceled: true},
+		{name: "no reboot follows", isComing: true, isCanceled: true, wantErr: "has not rebooted"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			g, sent := accept(t, t.TempDir(), wire.Request{RebootTimeout: time.Nanosecond}, "")
-			expectText(t, g.WatchReboot("exec#reboot", tt.edition)(t.Context(), tt.isComing), tt.wantErr)
+			expectText(t, g.WatchReboot("exec#reboot")(t.Context(), tt.isComing), tt.wantErr)
 			expect(t, "canceled", strings.Contains(sent(), `"reboot":{"id":""`), tt.isCanceled)
 		})
 	}

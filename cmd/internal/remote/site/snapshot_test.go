@@ -15,11 +15,11 @@ import (
 func openSite(t *testing.T, files map[string]string) *Site {
 	t.Helper()
 	dir := filepath.Join(t.TempDir(), "repo", "site")
-	writeFile(t, filepath.Join(dir, "settle.yaml"), "edition: 3\n")
+	writeFile(t, filepath.Join(dir, "settle.yaml"), "")
 	for name, content := range files {
 		writeFile(t, filepath.Join(dir, name), content)
 	}
-	s, err := Open(t.Context(), dir, Options{})
+	s, err := Open(t.Context(), dir, Options{ReadInventory: func(string, bool) ([]string, bool) { return nil, false }})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -26,8 +26,8 @@ func planOf(host string, diffs ...string) runinfo.HostRun {
 func TestHostsShareChangesAndALine(t *testing.T) {
 	runs := []runinfo.HostRun{planOf("web1", "+all\n", "+one\n"), planOf("db1", ""), planOf("web2", "+all\n", "+two\n"), planOf("db2", "", "")}
 	golden(t, "hosts.md", HostsMarkdown(runs))
-	golden(t, "hosts.txt", HostsText(runs, Options{JoinsConverged: true}))
-	if text := string(HostsText(runs, Options{JoinsConverged: true, Verbose: true})); !strings.Contains(text, "\ndb2    nothing to do") {
+	golden(t, "hosts.txt", HostsText(runs, Options{}))
+	if text := string(HostsText(runs, Options{Verbose: true})); !strings.Contains(text, "\ndb2    nothing to do") {
 		t.Errorf("-v has no line for db2:\n%s", text)
 	}
 }

@@ -16,11 +16,11 @@ import (
 func newRun() *Run {
 	return &Run{
 		Now:      time.Date(2026, time.May, 20, 12, 0, 0, 0, time.UTC),
-		Manifest: Manifest{Name: "shop", Path: "/sites/shop/settle.yaml", Edition: 3},
+		Manifest: Manifest{Name: "shop", Path: "/sites/shop/settle.yaml"},
 		State:    State{LastPath: "/pulled/settle.yaml"},
 		Host:     Host{Name: "web1", IsOverSSH: true, IsListed: true, FindMachine: func(string) (bool, []string) { return false, nil }},
 		Commit:   &Commit{Checkout: model.Checkout{Commit: "new"}, Has: answer(model.Yes), HasCopy: func(model.Authorship) bool { return false }},
-		Visit:    Visit{Names: []string{"web1"}, Applied: Applied{Commit: "old", Edition: 3}, File: "settle.yaml", Path: "/pulled/settle.yaml"},
+		Visit:    Visit{Names: []string{"web1"}, Applied: Applied{Commit: "old"}, File: "settle.yaml", Path: "/pulled/settle.yaml"},
 
 		CountPruned: func() int { return 0 },
 	}
@@ -64,25 +64,24 @@ func editedAfterPull(days time.Duration, file string) edit {
 }
 
 var (
-	plan     edit = func(r *Run) { r.IsPlan = true }
-	adopt    edit = func(r *Run) { r.Adopt = true }
-	older    edit = func(r *Run) { r.Older = true }
-	follow   edit = func(r *Run) { r.Follow = true }
-	edition2 edit = func(r *Run) { r.Manifest.Edition, r.Visit.Edition = 2, 2 }
-	onHost   edit = func(r *Run) { r.Host.IsOverSSH = false }
-	local    edit = func(r *Run) { r.Host = Host{ReadsGroups: true, ListLacking: slices.Clone[[]string]} }
-	lacking  edit = func(r *Run) { r.Commit.Has = answer(model.No) }
-	renamed  edit = func(r *Run) { r.Host.Name = "db1" }
-	swapped       = besideWeb1("db1")
-	givenUp  edit = func(r *Run) { r.State.NewName = "store" }
-	twofold  edit = func(r *Run) { r.State.HasTwoStates = true }
-	rival    edit = func(r *Run) { r.State.SameNameFile, r.Visit.File = r.State.LastPath, "other.yaml" }
-	owing    edit = func(r *Run) { r.State.HasWork = true }
-	former   edit = func(r *Run) { r.State.IsOfFormerName, r.Manifest.FormerName = true, "vm" }
-	strange  edit = func(r *Run) { r.State.IsUnrelated = true }
-	grouped  edit = func(r *Run) { r.Visit.HasGroups = true }
-	valued   edit = func(r *Run) { r.Visit.Values = []string{"port"} }
-	twin     edit = func(r *Run) { r.State.FindTwin = func() string { return "vm" } }
+	plan    edit = func(r *Run) { r.IsPlan = true }
+	adopt   edit = func(r *Run) { r.Adopt = true }
+	older   edit = func(r *Run) { r.Older = true }
+	follow  edit = func(r *Run) { r.Follow = true }
+	onHost  edit = func(r *Run) { r.Host.IsOverSSH = false }
+	local   edit = func(r *Run) { r.Host = Host{ReadsGroups: true, ListLacking: slices.Clone[[]string]} }
+	lacking edit = func(r *Run) { r.Commit.Has = answer(model.No) }
+	renamed edit = func(r *Run) { r.Host.Name = "db1" }
+	swapped      = besideWeb1("db1")
+	givenUp edit = func(r *Run) { r.State.NewName = "store" }
+	twofold edit = func(r *Run) { r.State.HasTwoStates = true }
+	rival   edit = func(r *Run) { r.State.SameNameFile, r.Visit.File = r.State.LastPath, "other.yaml" }
+	owing   edit = func(r *Run) { r.State.HasWork = true }
+	former  edit = func(r *Run) { r.State.IsOfFormerName, r.Manifest.FormerName = true, "vm" }
+	strange edit = func(r *Run) { r.State.IsUnrelated = true }
+	grouped edit = func(r *Run) { r.Visit.HasGroups = true }
+	valued  edit = func(r *Run) { r.Visit.Values = []string{"port"} }
+	twin    edit = func(r *Run) { r.State.FindTwin = func() string { return "vm" } }
 )
 
 var rows = []struct {
@@ -107,13 +106,11 @@ var rows = []struct {
 	{"web1 swapped with its clone", []edit{besideWeb1("web1", "db1")}, "wrong machine: 69"},
 	{"web1 leads to a new machine", []edit{besideWeb1()}, "wrong machine: 69"},
 	{"a swap on purpose", []edit{swapped, adopt}, ""},
-	{"edition 2 has always followed a swap", []edit{swapped, edition2}, "other host name: note"},
 	{"a renamed host, or two names of one machine", []edit{renamed}, "other host name: alert"},
 	{"the right name after a mistake", []edit{swapped, func(r *Run) { r.Visit.Names = []string{"db1", "web1"} }}, "other host name: alert"},
 	{"a new machine", []edit{swapped, func(r *Run) { r.Visit = Visit{} }}, ""},
 	{"a timer with the name of another host", []edit{renamed, onHost}, "wrong --as: 64"},
 	{"a local run without the values", []edit{local, valued}, "missing values: 64"},
-	{"the same in edition 2", []edit{local, valued, edition2}, "missing values: note"},
 	{"a variable file gives the values", []edit{local, valued, func(r *Run) { r.Host.ListLacking = func([]string) []string { return nil } }}, ""},
 	{"a local run without the groups", []edit{local, grouped}, "missing groups: insists"},
 	{"its second time", []edit{local, grouped, func(r *Run) { r.Visit.WasAdvisedOfAs = true }}, "missing groups: note"},
@@ -126,7 +123,6 @@ var rows = []struct {
 	{"a branch that has moved back", []edit{onHost, follow, lacking, func(r *Run) { r.Visit.IsPulled = true }}, ""},
 	{"a checkout that is behind", []edit{lacking}, "older checkout: 69"},
 	{"on purpose", []edit{lacking, older}, ""},
-	{"before edition 3", []edit{lacking, edition2}, "older checkout: note"},
 	{"an edit on a host that pulls", []edit{editedAfterPull(1, "base.yaml")}, "uncommitted edit: alert"},
 	{"all is committed", []edit{editedAfterPull(1, "")}, ""},
 	{"the host pulls no more", []edit{editedAfterPull(8, "base.yaml")}, ""},

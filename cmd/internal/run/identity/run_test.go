@@ -116,8 +116,8 @@ func TestWhichCommitAHostRemembersAfterAnUndo(t *testing.T) {
 func TestAVisitOfAReleaseOpensWhole(t *testing.T) {
 	const stored = `{"names":["web1"],"commit":"c","by":"ana@laptop","at":"2026-05-19T00:00:00Z","edition":3,"file":"settle.yaml",` +
 		`"authorship":{"sum":"s","committed":1},"pulled":true}`
-	want := Visit{Names: []string{"web1"}, File: "settle.yaml", Applied: Applied{
-		Commit: "c", By: "ana@laptop", At: time.Date(2026, time.May, 19, 0, 0, 0, 0, time.UTC), Edition: 3,
+	want := Visit{Names: []string{"web1"}, File: "settle.yaml", Edition: 3, Applied: Applied{
+		Commit: "c", By: "ana@laptop", At: time.Date(2026, time.May, 19, 0, 0, 0, 0, time.UTC),
 		Authorship: model.Authorship{Sum: "s", Committed: 1}, IsPulled: true,
 	}}
 	if got := DecodeVisit([]byte(stored)); !reflect.DeepEqual(got, want) {
@@ -133,7 +133,6 @@ func TestWhichCheckoutsAreOfOneProject(t *testing.T) {
 	}{
 		{"yours and that of a timer", nil, true},
 		{"the file of the former name, also without git", []edit{former, withoutGit}, true},
-		{"not before edition 3", []edit{edition2}, false},
 		{"not another file of the repository", []edit{func(r *Run) { r.Commit.Prefix = "staging/" }}, false},
 		{"not after an apply of a third file", []edit{func(r *Run) { r.State.LastPath = "/copy/settle.yaml" }}, false},
 		{"not an older checkout", []edit{lacking, older}, false},
@@ -161,7 +160,6 @@ func TestWhichNameAHostRemembers(t *testing.T) {
 		{"after its change, runs under the first name prune nothing either", []edit{twice}, []string{"web1", "db1"}, "db1"},
 		{"a second change adds the name no second time", []edit{twice, twice, renamed}, []string{"web1", "db1"}, "web1"},
 		{"--adopt renames the host", []edit{twice, renamed, adopt}, []string{"db1"}, ""},
-		{"before edition 3, each run does", []edit{renamed, edition2}, []string{"db1"}, ""},
 	} {
 		if a := admit(c.edits); !slices.Equal(a.Visit.Names, c.names) || a.OtherName != c.other {
 			t.Errorf("%s: got the names %q, and the other name %q", c.name, a.Visit.Names, a.OtherName)
@@ -183,7 +181,7 @@ func TestWhatAHostRemembersOfTheInventory(t *testing.T) {
 		{"its groups, and its variables but those of the connection", []edit{listed}, Visit{HasGroups: true, ReadsPeers: true, Values: []string{"admins"}}},
 		{"that it has lost them", []edit{grouped, valued}, Visit{}},
 		{"its groups after a run without a file of hosts", []edit{grouped, func(r *Run) { r.Host.IsListed = false }}, Visit{HasGroups: true}},
-		{"all after a local run, which has named --as", []edit{local, grouped, valued, edition2}, Visit{HasGroups: true, WasAdvisedOfAs: true, Values: []string{"port"}}},
+		{"all after a local run, which has named --as", []edit{local, grouped, valued, func(r *Run) { r.Host.ListLacking = func([]string) []string { return nil } }}, Visit{HasGroups: true, WasAdvisedOfAs: true, Values: []string{"port"}}},
 	} {
 		v := admit(c.edits).Visit
 		if got := (Visit{HasGroups: v.HasGroups, ReadsPeers: v.ReadsPeers, WasAdvisedOfAs: v.WasAdvisedOfAs, Values: v.Values}); !reflect.DeepEqual(got, c.want) {

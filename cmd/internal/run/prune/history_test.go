@@ -61,7 +61,6 @@ func TestHistoryOfFailures(t *testing.T) {
 		{name: "a typo in an edit", applies: "ok edit:fails fails", want: "has succeeded, fails since 2, lacks an edit"},
 		{name: "an edit during an old failure", applies: "ok fails edit:fails", want: "has succeeded, fails since 2"},
 		{name: "an old failure with a content to write", applies: "ok fails diff", want: "has succeeded, fails since 2, lacks an edit"},
-		{name: "edition 2 knows no edits", applies: "ok edit:diff", run: changes{edition2}, want: "has succeeded, fails since 2"},
 	} {
 		records := prune.Review(options(declared{a}, nil, applyAll(a, c.applies, c.run...)))
 		var got []string
@@ -116,7 +115,6 @@ func TestWhoHasSucceeded(t *testing.T) {
 
 func TestHistoryOfStoppedServices(t *testing.T) {
 	web := service("web")
-	checks := with(web, func(r *model.Resource) { r.OnRefresh = model.RefreshChecks })
 	for _, c := range []struct {
 		name, applies string
 		r             model.Resource
@@ -132,8 +130,6 @@ func TestHistoryOfStoppedServices(t *testing.T) {
 		{name: "a running service whose guard is false", r: web, applies: "ok stopped"},
 		{name: "a running service is refused a refresh", r: web, applies: "ok", isRefreshed: true, want: now},
 		{name: "that refresh is still owed", r: web, applies: "ok owed", want: 2},
-		{name: "before edition 3, a plain guard is no test", r: web, run: changes{edition2}},
-		{name: "on_refresh: check makes it one", r: checks, run: changes{edition2}, want: now},
 		{name: "ignore_failure", r: with(web, func(r *model.Resource) { r.IgnoreFailure = true })},
 		{name: "a command that only needs a unit is no service", r: resource("exec#a", needs(model.UnitObject("web")))},
 	} {
@@ -186,7 +182,6 @@ func TestRepeatedRun(t *testing.T) {
 		{name: "a timer applies the same manifest", applies: "ok", want: true},
 		{name: "the last apply had another manifest", applies: "edit:ok"},
 		{name: "the first apply"},
-		{name: "edition 2 does not compare", applies: "ok", run: changes{edition2}},
 		{name: "without prune, no daemon is stopped", applies: "ok", run: changes{withoutPrune}},
 	} {
 		opts := options(declared{a}, nil, append(c.run, applyAll(a, c.applies, c.run...))...)

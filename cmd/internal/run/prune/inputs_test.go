@@ -54,10 +54,10 @@ func sum(text string) string { return fmt.Sprintf("%x", sha256.Sum256([]byte(tex
 
 func redact(text string) string { return strings.ReplaceAll(text, "s3cret", "***") }
 
-// options returns the input of a run of edition 3 with prune: true, on a machine without links or files.
+// options returns the input of a run with prune: true, on a machine without links or files.
 func options(resources declared, records recorded, all ...change) prune.Options {
 	o := prune.Options{
-		Whole: &model.Manifest{Dir: "/site", Identity: "site", Edition: 3, Resources: slices.Clone(resources)},
+		Whole: &model.Manifest{Dir: "/site", Identity: "site", Resources: slices.Clone(resources)},
 		Types: types, Now: now, Prune: true, Path: "/site/settle.yaml", Sum: sum, Redact: redact,
 		EvalSymlinks: func(name string) string { return name },
 		Exists:       func(string) bool { return false },
@@ -78,7 +78,6 @@ func withoutPrune(o *prune.Options) { o.Prune = false }
 func confirmed(o *prune.Options)    { o.Confirmed = true }
 func adopting(o *prune.Options)     { o.Adopt = true }
 func named(o *prune.Options)        { o.Whole.Name = "shop" }
-func edition2(o *prune.Options)     { o.Whole.Edition = 2 }
 
 func partial(o *prune.Options) {
 	o.Veto = prune.Stay{Why: prune.PartialRun, Text: "a partial run"}

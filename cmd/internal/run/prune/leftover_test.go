@@ -25,7 +25,7 @@ func TestRemovalKnowsWhetherItIsAStep(t *testing.T) {
 		{"the same for an object that stays", changes{partial}, false},
 	} {
 		got := prune.Review(options(nil, recorded{old}, c.run...)).Leftovers[0].Spec.(spec).of
-		if got.IsStep != c.want || got.Edition != 3 || got.Object != old.Object {
+		if got.IsStep != c.want || got.Object != old.Object {
 			t.Errorf("%s: the type gets %+v", c.name, got)
 		}
 	}
@@ -45,7 +45,6 @@ func TestLoginsOfALeaverAreClosed(t *testing.T) {
 		{name: "it owns the files of a service", declared: declared{file("a", "/srv/a", ofAnn)}, record: ann},
 		{name: "it may have left by accident", record: ann, run: changes{partial}},
 		{name: "the manifest does not prune", record: ann, run: changes{withoutPrune}},
-		{name: "edition 2 closes nothing", record: ann, run: changes{edition2}},
 		{name: "a membership is no account", record: membership("ann")},
 		{name: "its type cannot close it", record: made("rule#ann", model.UserObject("ann"))},
 	} {

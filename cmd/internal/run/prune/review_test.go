@@ -229,12 +229,7 @@ func TestReviewOfOtherKinds(t *testing.T) {
 			recorded: annAndSudo[1:], left: "group membership ann sudo",
 		},
 		{name: "without a removal, such a membership needs no word", recorded: annAndSudo, run: changes{withoutPrune}, left: "user ann"},
-		{name: "before edition 3 it has no removal either", recorded: annAndSudo, run: changes{edition2}, left: "user ann"},
 		{name: "the account stays, so its membership is named", recorded: annAndSudo, run: changes{partial}, left: "user ann; group membership ann sudo"},
-		{
-			name: "before edition 3, a declared user has lost a group", declared: declared{user("ann")}, recorded: annAndSudo[1:], run: changes{edition2},
-			left: "group membership ann sudo has moved",
-		},
 	})
 }
 

@@ -82,7 +82,7 @@ func TestStaysForAFact(t *testing.T) {
 			want: prune.ChangedFact, text: "it depends on a fact that the manifest reads from the machine",
 		},
 		{
-			name: "the run knows no value of the fact, as before edition 3", recorded: recorded{madeFile("pool", "/srv/pool", stamp("host.php", ""))},
+			name: "the run knows no value of the fact", recorded: recorded{madeFile("pool", "/srv/pool", stamp("host.php", ""))},
 			run: changes{setting("host.php", "")}, want: prune.ChangedFact,
 		},
 		{name: "the fact has left with its resource", recorded: recorded{pool}, want: prune.ChangedFact},
@@ -366,18 +366,10 @@ func TestStaysWithoutARemoval(t *testing.T) {
 		},
 		{name: "--prune would not help, so a run without it says why", recorded: recorded{site}, run: changes{withoutPrune}, want: prune.MissingType},
 		{name: "a veto is said before the missing type", recorded: recorded{site}, run: changes{partial}, want: prune.PartialRun},
-		{name: "a membership in edition 3", declared: declared{user("ann")}, recorded: recorded{membership("ann")}, want: goes},
+		{name: "a membership", declared: declared{user("ann")}, recorded: recorded{membership("ann")}, want: goes},
 		{
-			name: "a membership before edition 3", declared: declared{user("ann")}, recorded: recorded{membership("ann")}, run: changes{edition2},
-			want: prune.EarlyEdition, text: "only edition 3 prunes that",
-		},
-		{
-			name: "keys before edition 3", declared: declared{user("ann")}, run: changes{edition2},
-			recorded: recorded{made("user#ann", model.Object{Kind: model.ObjectKeys, Name: "ann"})}, want: prune.EarlyEdition,
-		},
-		{
-			name: "the edition is said before any other reason", declared: declared{user("ann")}, recorded: recorded{restored(membership("ann"))},
-			run: changes{edition2, partial}, want: prune.EarlyEdition,
+			name: "ssh keys", declared: declared{user("ann")},
+			recorded: recorded{made("user#ann", model.Object{Kind: model.ObjectKeys, Name: "ann"})}, want: goes,
 		},
 	})
 }

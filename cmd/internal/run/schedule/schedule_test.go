@@ -167,7 +167,7 @@ func TestSchedule(t *testing.T) {
 // load returns the manifest with some declarations, on a machine without files.
 func load(t *testing.T, names, fact string, factError bool) (prune.Options, []model.Fact) {
 	t.Helper()
-	text := "edition: 3\nresources:\n  - exec: []\n"
+	text := "resources:\n  - exec: []\n"
 	for name := range strings.FieldsSeq(names) {
 		text += "  - " + declarations[name] + "\n"
 	}

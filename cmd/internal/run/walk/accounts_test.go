@@ -100,9 +100,6 @@ func TestTheAccountOfALeaverIsClosed(t *testing.T) {
 		}, omits: []string{
 			"stop:",
 		},
-	}, {
-		name:     "before edition 3 no account is closed",
-		declared: []declared{failing}, departed: []departed{leaver}, edition: 2, acts: "exec#backup fails",
 	}})
 }
 

@@ -139,10 +139,6 @@ func TestTheSecondLook(t *testing.T) {
 		name:     "a later command has undone the work of a program",
 		declared: []declared{undone, flush}, acts: "exec#flush", says: []string{"rule#ssh failed: " + finding},
 	}, {
-		name:     "before edition 3 that is a note",
-		declared: []declared{undone, flush}, edition: 2,
-		acts: "exec#flush", says: []string{"rule#ssh stable", "rule#ssh note: " + finding},
-	}, {
 		name:     "the claims of a file tell who may change it, so it gets no second look",
 		declared: []declared{{id: "file#motd", dueAfter: "exec#flush"}, flush},
 		acts:     "exec#flush", says: []string{"file#motd stable"},
@@ -182,10 +178,6 @@ func TestTheEndOfATurn(t *testing.T) {
 		name:     "--strict fails that setting",
 		declared: []declared{overridden},
 		strict:   true, says: []string{"file#port failed: a drop-in overrides it (--strict)"},
-	}, {
-		name:     "before edition 3 it is a note, which passes --strict",
-		declared: []declared{overridden}, strict: true, edition: 2,
-		says: []string{"file#port stable", "note: a drop-in overrides it"},
 	}, {
 		name:     "with --strict a change with a warning refreshes nothing",
 		declared: []declared{warns, {id: "exec#reload", subscribes: "file#conf"}}, strict: true,

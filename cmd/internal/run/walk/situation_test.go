@@ -33,7 +33,6 @@ type situation struct {
 	files    []string // exist before the walk
 	hardLink string   // another name of the first file
 
-	edition     int // the default is 3
 	max         *int
 	needs       map[model.Object]string // according to the machine
 	packages    map[string]string       // the package of a path
@@ -178,7 +177,7 @@ func (s situation) record(m *machine) *tape {
 }
 
 func (s situation) makeManifest(m *machine) *model.Manifest {
-	manifest := &model.Manifest{Path: "settle.yaml", Edition: cmp.Or(s.edition, 3), Prune: true, MaxRemovals: s.max}
+	manifest := &model.Manifest{Path: "settle.yaml", Prune: true, MaxRemovals: s.max}
 	list := slices.Clone(s.declared)
 	for n := range list {
 		d := &list[n]

@@ -120,10 +120,6 @@ func TestARespelledObjectStays(t *testing.T) {
 		declared: []declared{found}, departed: []departed{former},
 		acts: "rule#web", says: []string{"left rule http: rule#web finds an object that settle has not created"},
 	}, {
-		name:     "before edition 3 the rule goes, with a note",
-		declared: []declared{found}, departed: []departed{former}, edition: 2,
-		acts: "rule#web; remove rule#web", says: []string{"in another spelling; edition 3 keeps it"},
-	}, {
 		name:     "a type that knows the spellings decides itself",
 		declared: []declared{found},
 		departed: []departed{{id: "rule#web", object: rule("http"), says: model.Decision{
@@ -175,10 +171,6 @@ func TestARemovalWaits(t *testing.T) {
 		name:     "an old failure skips the edit that moves the content into another file",
 		declared: []declared{oldFailure, skippedEdit}, departed: []departed{oldFile},
 		acts: "exec#backup fails", says: []string{"its removal waits, because exec#backup has failed"},
-	}, {
-		name:     "before edition 3 a skipped edit does not count",
-		declared: []declared{oldFailure, skippedEdit}, departed: []departed{oldFile}, edition: 2,
-		acts: "exec#backup fails; remove file#old",
 	}, {
 		name: "a skipped change of another type cannot take over the content",
 		declared: []declared{

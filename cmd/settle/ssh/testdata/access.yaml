@@ -1,4 +1,3 @@
-edition: 3
 name: office
 prune: true
 vars:

@@ -103,12 +103,10 @@ func TestWithoutKnownAdminsThePortTellsOfAFirewall(t *testing.T) {
 	}
 }
 
-func TestOnlyEdition3ComparesTheSourcesOfAFirewall(t *testing.T) {
-	for edition, want := range map[int]string{2: "", 3: "office"} {
-		m := &machine{users: "ann", edition: edition, firewall: model.LockOut{Reached: []string{"office"}}}
-		m.change(t, func() { m.firewall.Reached = nil })
-		expect(t, "the former sources", strings.Join(m.asked, " "), want)
-	}
+func TestTheSourcesOfAFirewallAreCompared(t *testing.T) {
+	m := &machine{users: "ann", firewall: model.LockOut{Reached: []string{"office"}}}
+	m.change(t, func() { m.firewall.Reached = nil })
+	expect(t, "the former sources", strings.Join(m.asked, " "), "office")
 }
 
 func TestWhoHasLostAccess(t *testing.T) {

@@ -72,7 +72,6 @@ type machine struct {
 	grants   map[string][]model.Grant // by path
 	asked    []string                 // LockOut.Reached from before the run, as the firewall has last been given it
 
-	edition                                       int
 	isOverSSH, hasLogin, followsLockOut, runsSSHD bool
 }
 
@@ -92,7 +91,7 @@ func (m *machine) newGuesses() guessed.Guesses {
 		return model.Description{Grants: grants}, nil
 	}
 	run := &scope.Run{
-		Project: &scope.Project{Loaded: &project.Loaded{Whole: &model.Manifest{Edition: m.edition}, Types: types}}, Memory: &model.Memory{},
+		Project: &scope.Project{Loaded: &project.Loaded{Whole: &model.Manifest{}, Types: types}}, Memory: &model.Memory{},
 		HasLogin: m.hasLogin, HasLockOutHold: m.followsLockOut,
 	}
 	if m.isOverSSH {

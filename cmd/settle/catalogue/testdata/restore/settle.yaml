@@ -1,4 +1,3 @@
-edition: 3
 name: local
 resources:
   - app:

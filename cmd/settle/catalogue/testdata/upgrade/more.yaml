@@ -1,5 +1,4 @@
 # What the server has beside the files of the guides.
-edition: 3
 resources:
   - package: [locales, tzdata, cron, python3-venv, busybox-static, wireguard-go]
   - locale: [en_US.UTF-8: {default: true, require: package#locales}]

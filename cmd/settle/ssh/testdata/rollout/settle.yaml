@@ -1,5 +1,4 @@
 # A rollout to a load balancer and two web servers, whose files go below the home directory of the login.
-edition: 3
 name: cluster
 hosts:
   file: hosts.yaml

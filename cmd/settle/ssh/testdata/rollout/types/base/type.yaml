@@ -1,4 +1,3 @@
-edition: 3
 description: what every host of the cluster has
 vars:
   root: {type: string, required: true, description: the directory for the configuration}
