@@ -13,15 +13,13 @@ const changeHash = `sed -i 's/"hash":"/&0/g' `
 func TestALockOutStaysHeldWhenTheLibraryChanges(t *testing.T) {
 	eachReleaseWithAccess(t, func(s site) {
 		const apply = "settle apply access/settle.yaml --var key=none"
-		out := s.run(1, changeHash+"state/access/hold && "+apply)
-		lacksDigests, hasNote := !s.has("pipeline"), strings.Contains(out, "if you have corrected the cause, apply --again")
-		if !strings.Contains(out, "held: file#keys") || hasNote != lacksDigests {
-			s.Errorf("the lock-out is not held, or the note is wrong:\n%s", out)
+		s.run(0, changeHash+"state/access/hold")
+		for range 2 { // the first apply stores the digests that a hold of 0.7 or earlier lacks
+			if out := s.run(1, apply); !strings.Contains(out, "held: file#keys") || !strings.Contains(out, "apply --again") {
+				s.Errorf("the lock-out is not held, or the advice is missing:\n%s", out)
+			}
 		}
-		if out := s.run(1, apply); strings.Contains(out, "cannot tell whether the manifest") {
-			s.Errorf("the hold has not got its digests:\n%s", out)
-		}
-		out = s.run(0, "echo '# edited' >>access/settle.yaml && settle plan access/settle.yaml --var key=none")
+		out := s.run(0, "echo '# edited' >>access/settle.yaml && settle plan access/settle.yaml --var key=none")
 		if !strings.Contains(out, "ends, because the manifest or one of its values has changed") {
 			s.Errorf("a later edit does not end the hold:\n%s", out)
 		}
@@ -39,7 +37,7 @@ func TestTwoHoldsStayWhenTheLibraryChanges(t *testing.T) {
 	})
 }
 
-func TestAHoldStaysWhenTheReleaseRuleIsAdded(t *testing.T) {
+func TestAHoldStaysWhenTheKeyHoldIsAdded(t *testing.T) {
 	eachReleaseWithTasks(t, func(s site) {
 		s.run(0, "for file in tasks/release.yaml pipeline/held.yaml; do echo 'hold: release' >>$file; done")
 		for _, call := range []string{"settle task -f tasks/release.yaml deploy --var version=2", "settle apply pipeline/held.yaml"} {

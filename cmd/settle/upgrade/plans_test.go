@@ -50,9 +50,13 @@ func TestASavedPlanIsApplied(t *testing.T) {
 	})
 }
 
-func TestASavedPlanWithARemovalIsApplied(t *testing.T) {
+// The manifest lacks the key edition, and the recorded plan was reviewed under the previous rules.
+func TestOnlyANewSavedPlanEndsTheStop(t *testing.T) {
 	eachReleaseWithValidPlans(t, func(s site) {
-		s.run(0, "settle apply --plan created.json")
+		if out := s.run(69, "settle apply --plan created.json"); !strings.Contains(out, stopMessage) || !s.has("created/second.conf") {
+			s.Errorf("it is refused for another cause, or too late:\n%s", out)
+		}
+		s.run(0, "settle plan created/settle.yaml --out created.json && settle apply --plan created.json")
 		s.wantOutput("cd created; ls; cat private.conf ../created.log", "current\nprivate.conf\nsettle.yaml\nthird\npassword=hidden\nkept=1\nadded=1\nreloaded\nreloaded\n")
 	})
 }

@@ -14,13 +14,14 @@ func eachPruningRelease(t *testing.T, test func(s site)) {
 		if !s.has("created") {
 			s.Skip("this release does not prune")
 		}
+		s.writeEdition("created/settle.yaml", "hosted/settle.yaml")
 		test(s)
 	})
 }
 
 func TestWhatAReleaseCreatedIsPruned(t *testing.T) {
 	eachPruningRelease(t, func(s site) {
-		s.run(0, `cd created; echo '{name: created, prune: true, resources: [exec: [other: {command: "true"}]]}' >settle.yaml; settle apply`)
+		s.run(0, `cd created; echo '{edition: 3, name: created, prune: true, resources: [exec: [other: {command: "true"}]]}' >settle.yaml; settle apply`)
 		s.wantOutput("cd created; ls; cat private.conf", "private.conf\nsettle.yaml\npassword=hidden\n")
 	})
 }

@@ -15,6 +15,7 @@ func eachReleaseWithFacts(t *testing.T, test func(s site)) {
 		if !s.has("late") {
 			s.Skip("this release has no declared facts")
 		}
+		s.writeEdition("typed/settle.yaml", "standing/settle.yaml", "late/settle.yaml")
 		test(s)
 	})
 }

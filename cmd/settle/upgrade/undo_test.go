@@ -49,7 +49,12 @@ func TestAHoldOfAReleaseStillHolds(t *testing.T) {
 
 func TestACorrectionEndsAHoldOfARelease(t *testing.T) {
 	eachReleaseWithUndo(t, func(s site) {
-		s.run(2, "settle apply --strict --detailed-exitcode held/settle.yaml --var port=8081")
+		apply := "settle apply --strict --detailed-exitcode held/settle.yaml --var port=8081"
+		if !s.has("access") { // 0.4 stored no cause, so its hold counts as the hold of `settle undo`
+			s.run(1, apply)
+			apply += " --again"
+		}
+		s.run(2, apply)
 		s.wantOutput("cat held/live.conf", "listen 8081\n")
 	})
 }

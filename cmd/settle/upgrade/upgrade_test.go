@@ -129,6 +129,9 @@ func (s site) changeTimes() map[string]syscall.Timespec {
 
 func TestNothingConvergedChanges(t *testing.T) {
 	eachRelease(t, func(s site) {
+		if s.has("archives.yaml") {
+			s.writeEdition("archives.yaml")
+		}
 		before := s.changeTimes()
 		strict := "--strict"
 		if os.Geteuid() != 0 {
@@ -196,10 +199,16 @@ func TestAMachineOfAFleetGoesOn(t *testing.T) {
 			s.Skip("this release has no fleet")
 		}
 		identity := s.run(0, "cat fleet/agent/machine.json")
+		const agent = "settle-fleet agent --once --config fleet/fleet.yaml"
+		if out := s.run(69, agent); !strings.Contains(out, "release=web@1") || strings.Contains(out, "accepted") || !strings.Contains(out, stopMessage) {
+			s.Errorf("the agent does not go on with its release, which lacks the key edition:\n%s", out)
+		}
+		s.writeEdition("fleet/web/settle.yaml")
+		s.run(0, `ssh-keygen -q -t ed25519 -N '' -C '' -f key && echo "next@example.com $(cat key.pub)" >>allowed_signers`)
+		s.run(0, "settle-fleet publish fleet/web --name web --fleet demo --to fleet/releases --sign key --signers allowed_signers")
 		for _, summary := range []string{"1 changed, 1 unchanged", "0 changed, 2 unchanged"} {
-			out := s.run(0, "settle-fleet agent --once --config fleet/fleet.yaml")
-			if !strings.Contains(out, "release=web@1 state=ok") || strings.Contains(out, "accepted") || !strings.Contains(out, summary) {
-				s.Errorf("the agent does not go on with its release:\n%s", out)
+			if out := s.run(0, agent); !strings.Contains(out, "release=web@2 state=ok") || !strings.Contains(out, summary) {
+				s.Errorf("the agent does not deliver the owed refresh once:\n%s", out)
 			}
 		}
 		s.wantOutput("cat fleet.log", "reloaded\n")
