@@ -112,7 +112,7 @@ func TestSchemaAcceptsValidManifests(t *testing.T) {
 // resolves references, knows which names exist, and reads the whole file.
 var beyondSchema = strings.Fields(`
 	vars-mixed vars-nonempty ccm-open-expression value-shell-input ccm-unknown-fact-beside-data ccm-expressions ccm-expressions-of-other-kinds expression-leads-nowhere expression-of-other-kinds expression-with-a-wrong-key value-wrong-type value-zero-byte value-path value-sensitive
-	shell-command command-carriage-return command-lines command-operators command-quotes
+	shebang shell-command shell-hidden-failure command-carriage-return command-lines command-operators command-quotes
 	loop loop-from-the-other-end loop-shortest loops-apart ref-hash closes-order closes-pairs on-request
 	task-concurrent task-defaults task-steps
 	name-alias-clashes name-defaults name-defined-twice defaults-read-by-many empty-lists

@@ -8,8 +8,8 @@ resources:
           description: how full the disk is
           provider: shell
           command: |
-            set -eu
-            used=$(df -P . | awk 'NR == 2 { sub("%", "", $5); print $5 }')
+            set -u -o pipefail
+            used=$(df -P . | awk 'NR == 2 { sub("%", "", $5); print $5 }') || exit 3
             echo "disk: $used% used"
             [ "$used" -lt 90 ] || exit 2
             [ "$used" -lt 75 ] || exit 1

@@ -25,10 +25,10 @@ var FactProperties = []model.Property{
 	{Name: "timeout", Kind: model.Duration, Default: "5m", Meaning: "limit for the command", Example: "10s"},
 	{
 		Name: "provider", Kind: model.Choice, Choices: []string{"posix", "shell"}, Default: "posix", Example: "shell",
-		Meaning: "shell runs the command with /bin/sh",
+		Meaning: "shell runs the command with /bin/sh, and stops at its first failure",
 	},
 	{
-		Name: "shell", Kind: model.Lines, Default: "[/bin/sh, -c]", Example: "[/bin/bash, -euo, pipefail, -c]",
+		Name: "shell", Kind: model.Lines, Default: "chosen from the text", Example: "[/bin/bash, -euo, pipefail, -c]",
 		Meaning: "the program and options that run the text of the command; implies provider: shell",
 	},
 	{Name: "cwd", Kind: model.Line, Path: true, Meaning: "working directory of the command", Example: "/opt/app"},

@@ -40,7 +40,7 @@ resources:
       - all: {command: [], require: [exec#lint, exec#reload, exec#migrate]}
       - test:unit: {command: name=unit; . ./end, concurrent: true, on_request: true}
       - test:live: {command: name=live; . ./end, concurrent: true, on_request: true, require: exec#config}
-      - commit: {command: sh hook; name=commit; . ./end, undo: skip, on_request: true, require: exec#down}
+      - commit: {command: sh hook || true; name=commit; . ./end, undo: skip, on_request: true, require: exec#down}
       - ship: {steps: [config, reload, migrate, deploy, "test:*"]}
 END
 git add -A; ` + commitAll

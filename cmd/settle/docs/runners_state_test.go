@@ -15,7 +15,7 @@ resources:
   - exec:
       - upload:
           provider: shell
-          command: cp version /srv/target; cd /srv/target; if test -e accident; then mv accident happened; . ./happened; fi
+          command: set +e; cp version /srv/target; cd /srv/target; if test -e accident; then mv accident happened; . ./happened; fi
           unless: cmp version /srv/target/version
       - reload: {provider: shell, command: echo >>/srv/target/reloads, refreshonly: true, subscribe: exec#upload}
 `

@@ -41,7 +41,7 @@ exit 3
 func TestNoteBeforeAPromptWithoutATerminal(t *testing.T) {
 	const note = "note: exec#ask: it calls read or select, but has no terminal"
 	d := startDesk(t, `
-- ask: {command: 'echo asking; read -r name; test -e tried || ! touch tried', tries: 2}
+- ask: {command: 'echo asking; read -r name || true; test -e tried || ! touch tried', tries: 2}
 - batch: {command: 'read -r name || true', interactive: false}
 - fed: {command: read -r name, stdin: "text\n"}
 - loop: {command: 'while read -r line; do :; done'}

@@ -126,6 +126,31 @@ func TestKeywordsBecomeProperties(t *testing.T) {
 	}
 }
 
+func TestAShellTaskRunsAsInAnsible(t *testing.T) {
+	const plain, named = "provider: shell", "shell: [/bin/sh, -c]"
+	for _, c := range []struct{ text, command, property string }{
+		{text: `"make {{ 1 | abs }} >log && make install"`, property: plain},
+		{text: `"ps ax | grep x"`, property: named},
+		{text: `"stop; start"`, property: named},
+		{text: `"dump | gzip >f"`, property: named},
+		{text: `"cd x; make; echo $?"`, property: named},
+		{text: `"make &>log"`, property: named},
+		{text: `"{{ 'stop; start' }}"`, property: named},
+		{text: `"#!/bin/bash\nstop; start"`, command: `"stop; start"`, property: named},
+	} {
+		t.Run(c.text, func(t *testing.T) {
+			p := convertPlay(t, "tasks: [{shell: {cmd: "+c.text+"}}]", nil)
+			if c.command == "" {
+				c.command = c.text
+			}
+			got := decode(t, encode(mapOf(p.drafts[0].steps[0].entries[0].properties, 0)))
+			if want := decode(t, "{command: "+c.command+", "+c.property+"}"); !reflect.DeepEqual(got, want) {
+				t.Errorf("got %v, want %v", got, want)
+			}
+		})
+	}
+}
+
 func TestLoopsGiveTheItemsOfAnsible(t *testing.T) {
 	const vars = "vars: {two: [a, b], deep: [a, [b, c]], one: a, map: {k: v}, users: [{name: ana, ids: [1, 2]}]}"
 	for _, c := range []struct{ loop, read, want, decision string }{

@@ -39,7 +39,7 @@ resources:
   - exec:
       # /root/kills counts down to the load of the rules at which settle gets the signal in /root/signal.
       - load:
-          command: nft -f /etc/nftables.conf; echo $(($(cat /root/kills) - 1)) >/root/kills; ! grep -qx 0 /root/kills || kill -$(cat /root/signal) $PPID
+          command: set +e; nft -f /etc/nftables.conf; echo $(($(cat /root/kills) - 1)) >/root/kills; ! grep -qx 0 /root/kills || kill -$(cat /root/signal) $PPID
           provider: shell
           subscribe: file#rules
           require: service#ssh

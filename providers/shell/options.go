@@ -1,0 +1,147 @@
+package shell
+
+import (
+	"slices"
+	"strings"
+
+	"mvdan.cc/sh/v3/syntax"
+)
+
+// Options are the shell options that stop a text at its first failure. An option is off if it would have no effect.
+type Options struct {
+	Errexit  bool // -e
+	Pipefail bool // -o pipefail
+}
+
+// Cause is a reason to leave an option off, because the option would change a result without an error, or fail a correct text.
+type Cause int
+
+// The first three causes turn -e off, and all but RunsList turn pipefail off.
+const (
+	AcceptsCodes Cause = iota + 1 // an exit code other than 0 is a success, so a text that stopped halfway could succeed
+	ReadsStatus                   // a command reads the $? of the previous command
+	RunsList                      // a substitution, a background job or the writer of a pipe has several commands
+	PipesList                     // a pipe is inside such a list, or has the list as a writer
+	TestsPipe                     // a pipe is a condition
+	FeedsAnswer                   // a pipe begins with yes or echo, and the reader may ignore its input
+	StopsReading                  // a pipe has a reader such as head
+	Searches                      // a pipe ends in grep or wc
+)
+
+// Exception is a Cause with its place.
+type Exception struct {
+	Cause Cause
+	Line  int // in the text, from 1; 0 for AcceptsCodes
+}
+
+// Conflict is a command or pipe that could fail unnoticed, because an Exception leaves an option off.
+type Conflict struct {
+	Exception Exception
+	IsPipe    bool   // the option is pipefail, and not -e
+	Line      int    // of the command or pipe
+	Program   string // its first program; "" if it has none
+}
+
+// ChooseOptions returns the options for a text, given the exit codes that mean success. It returns a Conflict if no options are
+// right for the whole text, and the text does not set the option in question itself. A text that cannot be parsed gets -e.
+func ChooseOptions(text string, returns []int) (Options, *Conflict) {
+	acceptsCodes := hasOtherCodes(returns)
+	file := parseText(text)
+	if file == nil {
+		return Options{Errexit: !acceptsCodes}, nil
+	}
+	f := &failures{returns: returns, functions: map[string]*syntax.Stmt{}, visited: map[functionCall]bool{}}
+	if acceptsCodes {
+		f.noErrexit.Cause, f.noPipefail.Cause = AcceptsCodes, AcceptsCodes
+	}
+	f.visitFile(file)
+	own := findSettings(text, file)
+	if own.clearsErrexit && !own.setsErrexit {
+		return Options{}, nil
+	}
+	mayStopHalfway := contains(file, func(node syntax.Node) bool { return isList(node) || calls(node, ".", "source", "eval") })
+	options := Options{
+		Errexit:  mayStopHalfway && f.noErrexit.Cause == 0 && !own.clearsErrexit,
+		Pipefail: f.pipe != nil && f.noPipefail.Cause == 0 && !own.namesPipefail,
+	}
+	switch {
+	case f.command != nil && f.noErrexit.Cause != 0 && !own.setsErrexit:
+		return options, newConflict(f.command, f.noErrexit, false)
+	case f.pipe != nil && f.noPipefail.Cause != 0 && !own.namesPipefail:
+		return options, newConflict(f.pipe, f.noPipefail, true)
+	}
+	return options, nil
+}
+
+// FindConflict returns the Conflict of ChooseOptions. It does not parse a text that lacks the characters of every exception,
+// because the loader calls it for each command.
+func FindConflict(text string, returns []int) *Conflict {
+	hasOperator := func(operator string) bool {
+		return strings.Count(text, operator) > 2*strings.Count(text, operator+operator)
+	}
+	mayHaveException := hasOperator("|") || hasOperator("&") || strings.ContainsAny(text, "?(`")
+	if !mayHaveException && !hasOtherCodes(returns) && !strings.Contains(text, "PIPESTATUS") {
+		return nil
+	}
+	_, conflict := ChooseOptions(text, returns)
+	return conflict
+}
+
+// IsPlain reports whether a text runs with /bin/sh -c and nothing else, because neither its first line nor its syntax demands more.
+func IsPlain(text string) bool {
+	options, conflict := ChooseOptions(text, nil)
+	hasOptions := options != Options{} || conflict != nil
+	return !hasOptions && FindNeeds(text) == Needs{} && ParseShebang(text) == nil
+}
+
+func hasOtherCodes(returns []int) bool {
+	return slices.ContainsFunc(returns, func(code int) bool { return code != 0 })
+}
+
+func newConflict(s *syntax.Stmt, exception Exception, isPipe bool) *Conflict {
+	conflict := &Conflict{Exception: exception, IsPipe: isPipe, Line: int(s.Pos().Line())}
+	contains(s, func(node syntax.Node) bool {
+		conflict.Program, _ = splitCall(node)
+		return conflict.Program != ""
+	})
+	return conflict
+}
+
+// settings are the options that a text changes itself, with `set` or in its #! line.
+type settings struct {
+	setsErrexit, clearsErrexit bool
+	namesPipefail              bool // on or off
+}
+
+func findSettings(text string, file *syntax.File) (own settings) {
+	if shebang := ParseShebang(text); shebang != nil {
+		own.add(shebang[1:])
+	}
+	for node := range syntax.Preorder(file) {
+		if program, args := splitCall(node); program == "set" {
+			own.add(args)
+		}
+	}
+	return own
+}
+
+// add records the options among the arguments of `set` or of a shell.
+func (s *settings) add(args []string) {
+	for i, arg := range args {
+		if arg == "--" {
+			return
+		}
+		if strings.IndexAny(arg, "-+") != 0 || strings.HasPrefix(arg, "--") {
+			continue
+		}
+		name := ""
+		if strings.Contains(arg, "o") && i+1 < len(args) {
+			name = args[i+1]
+		}
+		s.namesPipefail = s.namesPipefail || name == "pipefail"
+		if strings.Contains(arg, "e") || name == "errexit" {
+			s.setsErrexit = s.setsErrexit || arg[0] == '-'
+			s.clearsErrexit = s.clearsErrexit || arg[0] == '+'
+		}
+	}
+}
