@@ -148,6 +148,17 @@ func (p *Snapshot) LastChange() string {
 // Runs returns the history, oldest run first.
 func (p *Snapshot) Runs() []model.RunRecord { return model.History(p.records, p.activeRun()) }
 
+// FindLastRun returns the newest record that begins or ends a run other than the run except, or nil. Unlike Runs, it does not
+// depend on --keep.
+func (p *Snapshot) FindLastRun(except string) *model.Record {
+	for i := len(p.records) - 1; i >= 0; i-- {
+		if r := &p.records[i]; r.Run != except && (r.Kind == model.RecordRun || r.Kind == model.RecordDone) {
+			return r
+		}
+	}
+	return nil
+}
+
 func (p *Snapshot) activeRun() string {
 	if p.Active == nil {
 		return ""
