@@ -26,7 +26,7 @@ func (r *Report) ListVerdicts() (lines []string) {
 		lines = append(lines, line)
 	}
 	if r.Held != nil {
-		lines = append(lines, "held after an undo: "+model.ListPaths(r.Held.Resources)+"; correct the manifest and publish it; settle-fleet run would repeat the same change")
+		lines = append(lines, "held after an undo: "+model.ListPaths(r.Held.Resources)+"; "+adviseOnHold(r.Held))
 	}
 	for _, check := range r.Checks {
 		if check.Status == string(model.CheckFailed) {
@@ -34,4 +34,11 @@ func (r *Report) ListVerdicts() (lines []string) {
 		}
 	}
 	return lines
+}
+
+func adviseOnHold(held *model.Held) string {
+	if held.IsSticky { // no edit ends the hold of `settle undo`
+		return "publish the fix with a higher again: in the manifest"
+	}
+	return "correct the manifest and publish it; settle-fleet run would repeat the same change"
 }
