@@ -121,6 +121,7 @@ func (c *conversion) convertParameter(pair playbook.Pair) {
 	case p.sign == "=" && !isSameWord(text, p.text):
 		c.limit(text, p.text, fmt.Sprintf("settle knows %s of %s only as %s%s", pair.Key, c.Module, strings.ReplaceAll(p.text, ",", " or "), adviseParameter(c.Module, pair.Key)))
 	case p.sign != ">":
+	case pair.Key == "backup" && isSameWord(text, "false"): // Ansible's default; in settle it would rule out `settle undo`
 	case p.text == "@":
 		c.rename(pair.Value)
 	default:
