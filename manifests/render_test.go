@@ -42,7 +42,7 @@ func essenceOf(m *model.Manifest) essence {
 		r.Footprint.Creates = nil
 		r.Footprint.OmittedMatches, r.Footprint.OnRequestMatches = nil, nil // a rendered manifest has no patterns
 		r.Spec, r.Pos, r.Values, r.Objects, r.OffObjects, r.Settings = nil, model.Pos{}, nil, nil, nil, nil
-		r.Digests, r.Unevaluated = model.ResourceDigests{}, model.Digest{}
+		r.Evaluated, r.Unevaluated = model.Digest{}, model.Digest{}
 		// The directory of an included file is rendered as a cwd, which counts as used.
 		r.Footprint.Uses = slices.DeleteFunc(slices.Clone(r.Footprint.Uses), func(path string) bool { return path == about.Cwd })
 		r.Footprint.Review, r.Footprint.CheckAhead, r.Footprint.ListScripts = nil, nil, nil // functions are never equal

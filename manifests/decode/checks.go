@@ -98,13 +98,13 @@ func (d *decoder) decodeCheck(frame eval.Frame, item outline.Item, r *resource, 
 		return
 	}
 	c := newCheck(frame.ID, body)
-	c.Text, c.Unevaluated = digests.Spell(item.Properties), d.digestUnevaluated(frame, item.Properties, nil)
+	c.Unevaluated = d.digestUnevaluated(frame, item.Properties, nil)
 	if awaited := slices.Concat(r.deciding, r.found.ListUnreadFacts()); len(awaited) > 0 {
 		d.env.WantFacts(awaited)
 		d.env.MissingVariables().AddCheck(c.ID, awaited)
 	} else {
 		c.Spec, _ = spec.(model.FactReader)
-		c.Sum = sumCheck(c.Text, &c.Check)
+		c.Sum = sumCheck(digests.Spell(item.Properties), &c.Check)
 	}
 	if d.KeepBodies {
 		c.Body = new(keepBody(body))

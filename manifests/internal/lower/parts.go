@@ -58,8 +58,6 @@ type instance struct {
 	program *resource            // the resource that runs the type's script, or nil
 	role    *model.RoleInstance  // set by findRole if reports group resources under this instance
 
-	digest model.Digest // cache for digestInstance
-
 	exact map[string]list       // see resource.exact
 	added map[string][]addition // see resource.added
 	ways  [][]*use              // the instance chains that lead to its declarations; nil if added is nil
@@ -124,8 +122,8 @@ type lowering struct {
 	taskIDs   map[model.Ref]bool       // the ids assigned to tasks so far
 	constant  map[*yaml.Node]*resource // resources that are identical in all instances, by name node
 
-	own       []ownDeclaration
-	variables model.Digest // cached digest of the manifest's variables
+	ownDigests []model.Digest // of the resources that the manifest itself declares, before merging
+	variables  model.Digest   // cached digest of the manifest's variables
 }
 
 func (p part) declaration() *decode.Declaration {

@@ -183,7 +183,7 @@ func declare(hash string, changes []change) *model.Manifest {
 		if ref.Type == model.ObjectCommand { // c.to is the effect of the command, not a declared value
 			values = digestOf(c.id)
 		}
-		r.Unevaluated, r.Digests.Values = values, values
+		r.Unevaluated, r.Evaluated = values, values
 		if c.subject().Kind == model.ObjectUnit {
 			r.Footprint.Switches = []model.Subject{c.subject()}
 		}
