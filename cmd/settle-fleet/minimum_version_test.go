@@ -6,17 +6,18 @@ import "testing"
 
 func TestAReleaseWaitsForOlderMachines(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t, "", "web1", "web2")
+	w := newEmptyWorld(t)
+	w.write("site/settle.yaml", "edition: 3\n"+siteManifest)
+	w.begin("", w.join("web1")+w.join("web2"))
 	w.sh("echo 'settle: " + w.path("other") + "' >>web2/fleet.yaml")
 	report := func(version string) {
 		w.install("other", []byte("#!/bin/sh\necho '{\"version\": \""+version+"\"}'\n"))
-		w.round("web2")
+		w.try("agent", "--once", "--config", "web2/fleet.yaml") // it reports its version even if it refuses the release
 	}
 	const publish = "publish site --name web --sign key"
 	w.round("web1")
 
 	report("0.3.0")
-	w.write("site/settle.yaml", "edition: 3\n"+siteManifest)
 	w.says(publish, exitInvalid, "the manifest needs settle >=0.4, and these machines report an older version: web2 (0.3.0); upgrade")
 	w.says("publish site --name other --sign key", 0, "published other@1")
 

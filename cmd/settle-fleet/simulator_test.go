@@ -94,7 +94,7 @@ type standIn struct {
 	runs    []runner.Run
 }
 
-func (s *standIn) Version(context.Context) (string, error)         { return "0.1.0", nil }
+func (s *standIn) Version(context.Context) (string, error)         { return version, nil }
 func (s *standIn) Validate(context.Context, runner.Manifest) error { return nil }
 
 func (s *standIn) JournalName(context.Context, runner.Manifest) string { return "web" }

@@ -55,7 +55,7 @@ func TestShortHelpFitsAScreenAndNamesEverything(t *testing.T) {
 	for path, node := range mapCommands(commandModel(), map[string]*kong.Node{}) {
 		t.Run(node.FullPath(), func(t *testing.T) {
 			var names []string
-			for _, flag := range slices.Concat(node.AllFlags(false)...) {
+			for _, flag := range slices.Concat(node.AllFlags(true)...) {
 				names = append(names, "--"+flag.Name)
 			}
 			for _, child := range node.Children {

@@ -226,11 +226,14 @@ func (h *history) runUndo(flags string) *model.UndoReport {
 	if err == nil {
 		err = json.Unmarshal(text, &report)
 	}
+	if _, earlier, followsHeldRun := strings.Cut(report.Error, "give --run "); followsHeldRun {
+		return h.runUndo(flags + " --run " + earlier)
+	}
 	if err != nil || report.Undo == nil && !strings.Contains(out+string(text), "no run is left") {
 		h.t.Fatalf("settle undo %s: %v\n%s\n%s", flags, err, text, &h.Output)
 	}
 	for _, r := range report.Resources {
-		if flags != "--dry-run" {
+		if !strings.HasPrefix(flags, "--dry-run") {
 			fmt.Fprintln(&h.Output, "undo", flags, r.ID, r.Status, r.Reason)
 		}
 		if r.Status == model.Failed {

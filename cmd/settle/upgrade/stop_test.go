@@ -52,10 +52,10 @@ func TestAManifestWithJinjaIsStoppedOnce(t *testing.T) {
 					}
 					s.run(0, "settle task -f keyless/jinja.yaml lint")
 				}
-				s.wantOutput("cat keyless/jinja.conf", "tls off")
+				s.wantOutput("cat keyless/jinja.conf", "tls off\n")
 				s.run(0, review)
 				s.run(0, apply+" --detailed-exitcode")
-				s.wantOutput("cat keyless/jinja.conf", "tls on")
+				s.wantOutput("cat keyless/jinja.conf", "tls on\n")
 			})
 		})
 	}
