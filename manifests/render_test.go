@@ -214,7 +214,7 @@ func TestRenderReplacesInvalidUTF8(t *testing.T) {
 
 // Whatever a value holds, it is in the rendered text as data.
 func FuzzRender(f *testing.F) {
-	for _, v := range []string{"a", "a: b", "- x", "'", "\"", "a\nb", " a\n", "a\n\n", "\t", "yes", "~", "null", "1", "0755", "é\u2028\u0085\ufeff", "${env.HOME}", "$${var.v}", "a #b", "{{x}}", "!", "*a", "#", "x:", "", "\r", "a\r\nb", "\x7f\u0080", "a\n b\n  c", "::", "$HOME;", "[", "%"} {
+	for _, v := range []string{"a", "a: b", "- x", "'", "\"", "a\nb", " a\n", "a\n\n", "\t", "yes", "~", "null", "1", "0755", "é\u2028\u0085\ufeff", "${env.HOME}", "$${var.v}", "a #b", "{{x}}", "!", "*a", "#", "x:", "", "\r", "a\r\nb", "\x7f\u0080", "a\n b\n  c", "::", "$HOME;", "$$HOME", "${PATH}", "~/a", "/a:~/b", "[", "%"} {
 		f.Add(v, "shell")
 		f.Add("x"+v+"x", "posix")
 	}
@@ -229,7 +229,7 @@ func FuzzRender(f *testing.F) {
 resources:
 - exec:
   - "/bin/echo ${var.v}": {provider: ` + provider + `}
-  - b: {provider: ` + provider + `, command: "echo x${var.v}", stdin: "${var.v}", description: "${var.v}", environment: {K: "x${var.v}"}, onlyif: ["test '${var.v}'"]}
+  - b: {provider: ` + provider + `, command: "echo x${var.v}", stdin: "${var.v}", description: "${var.v}", environment: {K: "x${var.v}", L: "${var.v}"}, onlyif: ["test '${var.v}'"]}
 - probe:
   - p: {text: "${var.v}", any: {k: ["${var.v}"]}, map: {k: "${var.v}"}, command: "x${var.v}", command2: x}
 `)

@@ -7,6 +7,14 @@ var (
 	unexpandedPart  = Pattern(`/(\$(?:HOME|USER|HOSTNAME)|\$\{[A-Z_][A-Z0-9_]*\})(?:[/.]|$)`)
 )
 
+// These regular expressions match what only a shell expands, and what a command's `environment` cannot have as literal text.
+const (
+	// UsualVariable matches the variables that are no plausible part of a password, a hash or a linker option.
+	UsualVariable = `\$(?:HOME|USER|PWD|[A-Z_]*PATH)\b|\$\{(?:HOME|USER|PWD|[A-Z_]*PATH)\}`
+	// HomeInList matches ~/ at the start of a value, or of a directory in a list such as PATH. It does not match host:~/dir.
+	HomeInList = `^~/|^[/$.\x00]\S*:~/`
+)
+
 // FindUnexpanded returns a prefix of path that only a shell would expand, such as ~ or $HOME, or "" if there is none.
 func FindUnexpanded(path string) string {
 	if path == "" || path[0] != '~' && path[0] != '$' {

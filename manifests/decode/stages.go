@@ -39,12 +39,13 @@ type Declaration struct {
 	Written    string   // the unevaluated name, which is the same for all items of a loop
 	Listens    []string // for a handler, the names that notify it; otherwise nil
 
-	named      model.Value
-	wrong      map[string]bool
-	properties *yaml.Node
-	waiting    waiting
-	digest     model.Digest // see model.Resource.Unevaluated
-	object     string       // see WaitingObject
+	named          model.Value
+	wrong          map[string]bool
+	properties     *yaml.Node
+	waiting        waiting
+	digest         model.Digest // see model.Resource.Unevaluated
+	mergedDefaults model.Digest // see model.Resource.MergedDefaults
+	object         string       // see WaitingObject
 }
 
 // Property is a property of a Declaration.
@@ -157,6 +158,7 @@ func (s Stages) Read(section Section, skip func(outline.Item) bool, visit func(*
 			Ref: body.Ref, Pos: body.Pos, Vocabulary: item.Type, Base: body.Base, Frame: frame,
 			Values: make([]Property, 0, len(body.Values)), Variables: r.variables, Found: r.found, Off: r.off, Settings: r.settings,
 			named: body.Named, wrong: r.wrong, properties: item.Properties, waiting: r.waiting, digest: r.unevaluated,
+			mergedDefaults: r.mergedDefaults,
 		}
 		c.Written, c.Listens = item.Name.Value, r.task.listens
 		d.serial++
@@ -197,6 +199,7 @@ func (s Stages) Add(c *Declaration) {
 	}
 	since := d.sink.Mark()
 	r := resource{each: frame.Item, found: c.Found, wrong: c.wrong, off: c.Off, settings: c.Settings, waiting: c.waiting, unevaluated: c.digest}
+	r.mergedDefaults = c.mergedDefaults
 	d.finish(frame, c.Vocabulary, c.properties, &r)
 	if c.Off != "" {
 		d.sink.DropComputedSince(since)

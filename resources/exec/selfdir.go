@@ -11,7 +11,7 @@ import (
 // relocatable command, and otherwise as the state stores them.
 func (c *command) normalizeSelfDirs(d declared) declared {
 	dirs := c.inputs.selfDirs
-	for _, texts := range [][]string{d.command, d.environment} {
+	for _, texts := range [][]string{d.command, d.environment, d.unmerged} {
 		for n, text := range texts {
 			if c.inputs.isRelocatable {
 				texts[n] = dirs.MakeRelative(text)

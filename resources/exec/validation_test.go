@@ -50,11 +50,17 @@ func TestValidationOfAnExec(t *testing.T) {
 		{"provider: posix silences the warning about a variable", "command: echo $HOME, provider: posix", ""},
 		{"a list of words silences the warning about a variable", "command: [echo, $HOME], undo: [echo, $HOME]", ""},
 		{"a variable with provider: shell", "command: echo $HOME, provider: shell", ""},
-		{"a tilde in a path", "creates: ~/out", "warning: creates: ~ is not expanded here"},
-		{"a variable in the environment", "environment: {A: $HOME/bin}", "warning: environment: $ is not expanded here"},
+		{"a tilde in a path", "creates: ~/out", "error: creates: ~ is not expanded here"},
+		{"a variable in the environment", "environment: {A: $HOME/bin}", "error: environment: $HOME is not expanded in A"},
+		{"a variable that a program may expand", "environment: {A: $ORIGIN/lib}", "warning: environment: $ is not expanded here"},
+		{"a longer name than HOME", "environment: {A: $HOMEBREW}", "warning: environment: $ is not expanded here"},
+		{"a remote home directory", `environment: {A: "web1:~/app"}`, ""},
+		{"a pattern for a file tool", "command: rm *.o", `error: command: "*.o" is not expanded: no shell reads this command`},
+		{"provider: posix passes it on", "command: rm *.o, provider: posix", ""},
 		{"$5 is not a variable", "environment: {A: $5}", ""},
 		{"a script in the environment has its own variables", `environment: {A: "cd $HOME\nls"}`, ""},
-		{"a pattern in creates", `creates: "out/*.o"`, `warning: creates: "out/*.o" is not expanded here: it is taken as it stands`},
+		{"a pattern in creates", `creates: "out/*.o"`, `error: creates: "out/*.o" is not expanded here, so the command would run each time`},
+		{"brackets in creates", `creates: "[id].js"`, `warning: creates: "[id].js" is not expanded here: it is taken as it stands`},
 		{"a pattern in inputs", `inputs: "src/*.c"`, ""},
 
 		{"a guard beside subscribe is ambiguous", "unless: test -e out, subscribe: exec#other", "warning: subscribe: a refresh runs the command whatever creates and guards say"},
@@ -96,11 +102,13 @@ func TestValidationOfOtherManifestsWithCommands(t *testing.T) {
 	w := newWorkdir(t)
 	for _, row := range []struct{ name, yaml, want string }{
 		{"CCM runs an absent command", "ccm: {resources: [exec: [x: {ensure: absent}]]}", "warning: ensure: absent has no effect: the command runs"},
-		{"the guard of a file has no shell", file + "unless: test -e $HOME}]", `warning: unless: "$HOME" is not expanded`},
+		{"the guard of a file has no shell", file + "unless: test -e $HOME}]", `error: unless: "$HOME" is not expanded: no shell reads this command`},
+		{"CCM passes a pattern on", "ccm: {resources: [exec: [rm *.o: {}]]}", `warning: command: "*.o" is not expanded: it is passed on as it stands`},
+		{"CCM passes a variable on", "ccm: {resources: [exec: [x: {environment: [A=$HOME]}]]}", "warning: environment: $ is not expanded here"},
 		{"a refresh skips the guard of a file", file + "unless: a, subscribe: exec#other}]", "warning: subscribe: after a refresh the guards are not read"},
 		{"on_refresh silences the warning about the guard", file + "unless: a, subscribe: exec#other, on_refresh: run}]", ""},
 		{"a file without a guard needs no on_refresh", file + "subscribe: exec#other}]", ""},
-		{"creates of a provision is not expanded", "- provision: [a: {helper: a, creates: $HOME/a}]", "warning: creates: $ is not expanded here"},
+		{"creates of a provision is not expanded", "- provision: [a: {helper: a, creates: $HOME/a}]", "error: creates: $HOME is not expanded here"},
 	} {
 		t.Run(row.name, func(t *testing.T) {
 			if got := listFindings(w.read(row.yaml)); got != row.want {

@@ -1,6 +1,6 @@
 resources:
   - exec:
-      - a: {command: ""}
+      - a: {command: "${env.UNSET_IN_TESTS:-}"}
       - b: {command: "   "}
       - c: {command: "''"}
       - d: {command: []}

@@ -8,4 +8,4 @@ resources:
       - shell: {command: "set -e; for port in 1 2; do echo ${port}; done", provider: shell}
       - literal: {command: "echo $HOME ${var.port}"}
       - cwd: {command: /bin/true, cwd: "/${port}"}
-      - home: {command: /bin/true, cwd: "$HOME/${var.port}"}
+      - home: {command: /bin/true, cwd: "/$APP/${var.port}"}
