@@ -94,7 +94,7 @@ func TestLevelOutsideEnumGetsNote(t *testing.T) {
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
-			keys := "hierarchy: [" + tt.hierarchy + "]\noverrides_from: env\n" + tt.more
+			keys := "hierarchy: {merge: first, order: [" + tt.hierarchy + "]}\noverrides_from: env\n" + tt.more
 			if got := listLevelNotes(t, keys, map[string]string{"env/" + tt.file: "{}"}, manifests.Inputs{}); got != tt.want {
 				t.Errorf("got %q, want %q", got, tt.want)
 			}

@@ -44,18 +44,18 @@ const threeLevels = `overrides:
 
 func TestLevelsOverrideVariables(t *testing.T) {
 	t.Parallel()
-	const first = `["family:${host.family}", "env:${var.env}", "host:${host.hostname}"]`
+	const first = `{merge: first, order: ["family:${host.family}", "env:${var.env}", "host:${host.hostname}"]}`
 	const deep = `{merge: deep, order: ["family:${host.family}", "env:${var.env}", "host:${host.hostname}"]}`
 	for _, tt := range []struct {
 		name, hierarchy, more, want string
 		edit                        func(*manifests.Source)
 	}{
 		{name: "the first level that exists", hierarchy: first, more: threeLevels, want: "[chrony,2,[curl,vim],{listen={port=81}},debian]"},
-		{name: "a later level where the first does not exist", hierarchy: `["family:${env.NOTHING}", "role:${host.virtualization}", "host:${host.hostname}"]`, more: threeLevels,
+		{name: "a later level where the first does not exist", hierarchy: `{merge: first, order: ["family:${env.NOTHING}", "role:${host.virtualization}", "host:${host.hostname}"]}`, more: threeLevels,
 			want: "[chronyd,16,[vim,htop],{listen={tls=true},name=web},test-web01]"},
 		{name: "all levels", hierarchy: deep, more: threeLevels, want: "[chrony,16,[chrony,curl,vim,htop],{listen={port=81,tls=true},name=web},test-web01]"},
 		{name: "order alone", hierarchy: `{order: ["host:${host.hostname}"]}`, more: threeLevels, want: "[chronyd,16,[vim,htop],{listen={tls=true},name=web},test-web01]"},
-		{name: "a level without values", hierarchy: `[empty, "host:${host.hostname}"]`, more: "overrides: {empty: , host:web01: {site: x}}",
+		{name: "a level without values", hierarchy: `{merge: first, order: [empty, "host:${host.hostname}"]}`, more: "overrides: {empty: , host:web01: {site: x}}",
 			edit: func(s *manifests.Source) { s.Vars = []manifests.Given{{Key: "site", Text: "given"}} }, want: "[chronyd,2,[chrony,curl],{listen={port=80,tls=false}},given]"},
 		{name: "the environment over a level", hierarchy: first, more: threeLevels,
 			edit: func(s *manifests.Source) { s.Environ = append(s.Environ, "SETTLE_VAR_service=ntp") }, want: "[ntp,2,[curl,vim],{listen={port=81}},debian]"},
@@ -124,7 +124,7 @@ func TestLevelsAreReported(t *testing.T) {
 
 func TestWrongOverridesAreRefused(t *testing.T) {
 	t.Parallel()
-	const first = `["family:${host.family}", "env:${var.env}"]`
+	const first = `{merge: first, order: ["family:${host.family}", "env:${var.env}"]}`
 	for _, tt := range []struct{ name, hierarchy, more, want string }{
 		{"an undeclared variable", first, "overrides: {a: {worker: 1}}", `m.yaml:9:17: overrides: an override of "worker", which no file declares; did you mean "workers"?`},
 		{"a value of another type", first, "overrides: {a: {workers: many, packages: x, server: [1]}}", `m.yaml:9:26: overrides: workers: want an integer, got the text "many"
@@ -135,6 +135,7 @@ m.yaml:9:53: overrides: server: want a map, got a list`},
 		{"an entry of two lines", `["a\nb"]`, "overrides: {a: {workers: 1}}", `m.yaml:8:13: hierarchy: the name of a level has a line break: "a\nb"; a level is one line of text`},
 		{"a level that is no map", first, "overrides: {a: 1}", `m.yaml:9:16: overrides: want a map of variables, got "1"; write NAME: VALUE`},
 		{"levels that are no map", first, "overrides: [a]", `m.yaml:9:12: overrides: want a map of levels, got a list; write LEVEL: {NAME: VALUE}`},
+		{"several levels without merge", "{order: [a, b]}", "", `m.yaml:8:20: hierarchy: a hierarchy of several levels needs merge; write hierarchy: {order: ["a", "b"], merge: variable} to use all levels, or merge: first to use only the first level that exists`},
 		{"a hierarchy that is no list", "family", "", `m.yaml:8:12: hierarchy: want a list of levels, got "family"; write them in brackets: ["family:${host.family}"]`},
 		{"a hierarchy without order", "{merge: deep}", "", `m.yaml:8:12: hierarchy: a hierarchy without order; write order: with a list of levels`},
 		{"an unknown key and word", "{orders: [a], merge: all, order: [b]}", "", `m.yaml:8:13: hierarchy: unknown key "orders"; did you mean "order"?
@@ -211,7 +212,7 @@ func TestOverridesFromFiles(t *testing.T) {
 	for _, tt := range []struct{ name, hierarchy, more, want string }{
 		{"all levels", deep, "overrides_from: data/", "[chrony,16,[chrony,curl],{listen={port=80,tls=false}},test]"},
 		{"a file beside overrides", deep, "overrides_from: data\noverrides: {family:debian: {site: x, packages: [vim]}}", "[chrony,16,[chrony,curl,vim],{listen={port=80,tls=false}},test]"},
-		{"an empty file is a level", `[empty, "family:${host.family}"]`, "overrides_from: data/\nx-site: 1", "[chronyd,2,[chrony,curl],{listen={port=80,tls=false}},given]"},
+		{"an empty file is a level", `{merge: first, order: [empty, "family:${host.family}"]}`, "overrides_from: data/\nx-site: 1", "[chronyd,2,[chrony,curl],{listen={port=80,tls=false}},given]"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()

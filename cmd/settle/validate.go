@@ -12,6 +12,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/project/argfiles"
 	"github.com/settle-cm/settle/cmd/internal/run"
 	"github.com/settle-cm/settle/cmd/internal/run/scope"
+	"github.com/settle-cm/settle/cmd/internal/run/task"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -67,6 +68,9 @@ func (c *validateCommand) run(a *app) []exit.Ending {
 	show := a.newPublisher(mode.Validate, c.reportFlags, len(all) > 1)
 	var endings []exit.Ending
 	for _, l := range all {
+		if l.Refused == nil {
+			l.RefuseProblems(task.FindSwaps(l.Whole))
+		}
 		if l.Refused == nil {
 			l.Report.Summary = model.Summary{Total: len(l.Manifest.Resources)}
 		}

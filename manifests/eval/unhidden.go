@@ -15,9 +15,10 @@ var reference = model.Pattern(`^(?:\$\{\s*)?(\w+)\.(\w+)(?:\.\w+)*\s*\}?$`)
 // conventionalName matches the usual spelling of an environment variable, such as TOKEN or S3_KEY.
 var conventionalName = model.Pattern(`^(?:[A-Z]+|[A-Z][A-Z0-9]*(?:_+[A-Z0-9]+)+)$`)
 
-// noteUnhidden adds a note if an entry of `secrets` refers to a variable or a fact whose value stays visible. The note
-// quotes the entry as written, because its evaluated text may be the secret.
-func (e *Env) noteUnhidden(name model.Value) {
+// checkUnhidden reports an entry of `secrets` that refers to a variable or a fact whose value stays visible. A path such as
+// env.TOKEN is an error. An expression or a single word gets a note, because it may name an environment variable that is
+// unset in this run. The message quotes the entry as written, because its evaluated text may be the secret.
+func (e *Env) checkUnhidden(name model.Value) {
 	written := name.Text
 	if p := name.Placeholders; p != nil && len(p.Expressions) > 0 {
 		if p.Template != model.PlaceholderByte || e.isVariableName(name.Text) || conventionalName().MatchString(name.Text) {
@@ -29,8 +30,9 @@ func (e *Env) noteUnhidden(name model.Value) {
 		return
 	}
 	space, target := splitReference(written)
-	if space == "env" && written == name.Text {
-		e.noteOnSecrets(name, `"`+written+`" hides nothing`, "write only the name, "+target)
+	subject, isPath := entry.Subject{Property: "secrets"}, written == name.Text && strings.Contains(written, ".")
+	if space == "env" && isPath {
+		e.sink.Refuse(subject.Problem(name.Pos, `"`+written+`" hides nothing`, "write only the name: secrets: ["+target+"]"))
 		return
 	}
 	kind := "variable"
@@ -44,7 +46,13 @@ func (e *Env) noteUnhidden(name model.Value) {
 	if expression, isExpression := strings.CutSuffix(written, "}"); isExpression {
 		suggestion += `; if its value is the name of an environment variable, write "` + strings.TrimSpace(expression) + ` + ''}"`
 	}
-	e.noteOnSecrets(name, `"`+written+`" does not hide the `+kind+" "+target, suggestion)
+	problem := subject.Problem(name.Pos, `"`+written+`" does not hide the `+kind+" "+target, suggestion)
+	if isPath {
+		e.sink.Refuse(problem)
+		return
+	}
+	problem.OnceKey = problem.Message
+	e.sink.Note(problem)
 }
 
 // splitReference returns the namespace and the name that an entry of `secrets` may refer to. A single word may be a fact.
@@ -59,12 +67,6 @@ func splitReference(written string) (space, name string) {
 		return match[1], match[2]
 	}
 	return "var", match[1]
-}
-
-func (e *Env) noteOnSecrets(name model.Value, message, suggestion string) {
-	note := entry.Subject{Property: "secrets"}.Problem(name.Pos, message, suggestion)
-	note.OnceKey = note.Message
-	e.sink.Note(note)
 }
 
 // isVariableName reports whether the manifest or the environment has a variable with the name.

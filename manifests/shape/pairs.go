@@ -72,7 +72,7 @@ func (r Reader) readAssignments(n *yaml.Node) ([]model.Pair, bool) {
 			all = false
 			continue
 		}
-		r.WarnComment(item, false)
+		r.CheckComment(item, false)
 		all = r.checkZero(item) && all
 		pair := model.Pair{Pos: r.File.Pos(item), Key: key, Value: r.ValueAt(item)}
 		pair.Value.Text = value
@@ -94,7 +94,7 @@ func (r Reader) readPairs(n *yaml.Node, emptySuggestion string) ([]model.Pair, b
 			all = false
 			continue
 		}
-		r.WarnComment(value, false)
+		r.CheckComment(value, false)
 		v, ok := r.readArgument(value, "a text for "+key.Value)
 		if all = all && ok; ok {
 			list = append(list, model.Pair{Pos: r.File.Pos(key), Key: key.Value, Value: v})

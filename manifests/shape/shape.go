@@ -119,11 +119,11 @@ const NullMessage = "null is not allowed here"
 // kinds are a text or a list of texts.
 var readers = map[model.Kind]func(r Reader, p *model.Property, n *yaml.Node) (model.Value, bool){
 	model.Text: func(r Reader, p *model.Property, n *yaml.Node) (model.Value, bool) {
-		r.WarnComment(n, false)
+		r.CheckComment(n, false)
 		return r.ReadText(n, p.Kind.String())
 	},
 	model.Line: func(r Reader, p *model.Property, n *yaml.Node) (model.Value, bool) {
-		r.WarnComment(n, p.Name == "name" || p.Name == "alias")
+		r.CheckComment(n, p.Name == "name" || p.Name == "alias")
 		return r.ReadLine(n)
 	},
 	model.Template:    func(r Reader, _ *model.Property, n *yaml.Node) (model.Value, bool) { return r.ReadLine(n) },
@@ -170,18 +170,37 @@ func (f *Fill) isPlain(text string) bool {
 	return !slices.ContainsFunc(f.Placeholders.Items, func(p model.Placeholder) bool { return !shelltext.IsPlain(p.Text) })
 }
 
-// WarnComment warns of a comment right behind a value. Where values rarely hold a
-// "#", often is false and the comment has to look like a part: "fixes bug #12".
-func (r Reader) WarnComment(n *yaml.Node, often bool) {
-	if n.Kind != yaml.ScalarNode || n.Style != 0 {
+// CheckComment is RefuseCut. If often is set, because such values often hold a "#", it also warns of an ordinary
+// comment right behind the value.
+func (r Reader) CheckComment(n *yaml.Node, often bool) {
+	if r.RefuseCut(n) || !often {
 		return
 	}
-	comment := r.File.Text.CommentBehind(n.Line, n.Column, n.Value)
-	if comment != "" && (often || hashInWord().MatchString(comment)) {
+	if comment := r.findComment(n); comment != "" {
 		p := r.Problem(r.File.Pos(n), fmt.Sprintf("the value ends before %q, which is a comment", strings.TrimSpace(comment)),
 			"quote the whole value if it is part of it, else put two spaces before the #")
 		r.Sink.WarnValue(p, r.Uses)
 	}
+}
+
+// RefuseCut refuses an unquoted value that YAML cuts at a # without a following space, as in "fixes bug #12", and reports
+// whether it has done so. It finds nothing in a node whose expressions are already replaced.
+func (r Reader) RefuseCut(n *yaml.Node) bool {
+	comment := r.findComment(n)
+	if comment == "" || !hashInWord().MatchString(comment) {
+		return false
+	}
+	// The corrected value is in the message, because only the message is redacted for a sensitive resource.
+	message := fmt.Sprintf("the value %q is cut at the #, which begins a YAML comment", strings.TrimSpace(n.Value+comment))
+	r.Refuse(r.File.Pos(n), message, "write the value with these quotes, or put two spaces before a comment")
+	return true
+}
+
+func (r Reader) findComment(n *yaml.Node) string {
+	if n.Kind != yaml.ScalarNode || n.Style != 0 {
+		return ""
+	}
+	return r.File.Text.CommentBehind(n.Line, n.Column, n.Value)
 }
 
 var hashInWord = model.Pattern(`^ #[^ #]`)

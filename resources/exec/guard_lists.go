@@ -2,27 +2,33 @@ package exec
 
 import (
 	"fmt"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/posix"
+	"github.com/settle-cm/settle/resources/exec/internal/scripts"
 )
 
 // A list under `command` has the words of one command, but a list under `onlyif` or `unless` has one guard in each item.
 // This file detects a guard that is written as a list of words, such as `onlyif: [test, -e, x]`. Its first word runs alone,
 // and may skip the resource in every run.
 
-// warnOfOptionAsGuard warns if a guard under property begins with a dash.
-func (c *command) warnOfOptionAsGuard(b *model.Body, property string) {
+// refuseOptionAsGuard refuses a guard under property that begins with a dash. With a `shell` such as [perl, -e], a guard is
+// code of another language, which may begin with a dash.
+func (c *command) refuseOptionAsGuard(b *model.Body, property string) {
+	if words := b.Each("shell"); len(words) > 0 && !scripts.IsShell(filepath.Base(words[0].Text)) {
+		return
+	}
 	items := b.Each(property)
 	at := slices.IndexFunc(items, func(v model.Value) bool { return strings.HasPrefix(v.Text, "-") })
 	switch {
 	case at == 0:
-		b.WarnAt(items[at].Pos, property, "a guard begins with -, so it names no program", "begin it with the program: "+property+": test -e FILE")
+		b.RefuseAt(items[at].Pos, property, "a guard begins with -, so it names no program", "begin it with the program: "+property+": test -e FILE")
 	case at > 0:
-		b.WarnAt(items[at].Pos, property, "a guard begins with -: each item of the list is a separate command", c.suggestOneGuard(property))
+		b.RefuseAt(items[at].Pos, property, "a guard begins with -: each item of the list is a separate command", c.suggestOneGuard(property))
 	}
 }
 

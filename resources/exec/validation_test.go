@@ -63,8 +63,8 @@ func TestValidationOfAnExec(t *testing.T) {
 		{"brackets in creates", `creates: "[id].js"`, `warning: creates: "[id].js" is not expanded here: it is taken as it stands`},
 		{"a pattern in inputs", `inputs: "src/*.c"`, ""},
 
-		{"a guard beside subscribe is ambiguous", "unless: test -e out, subscribe: exec#other", "warning: subscribe: a refresh runs the command whatever creates and guards say"},
-		{"on_refresh silences the warning about subscribe", "unless: test -e out, subscribe: exec#other, on_refresh: run", ""},
+		{"a guard beside subscribe is ambiguous", "unless: test -e out, subscribe: exec#other", "error: unless: exec#other refreshes this command, which has a guard, so it needs on_refresh"},
+		{"on_refresh decides between subscribe and a guard", "unless: test -e out, subscribe: exec#other, on_refresh: run", ""},
 	} {
 		t.Run(row.name, func(t *testing.T) {
 			if got := listFindings(w.read("- exec: [other: {}]\n" + oneExec(row.properties))); got != row.want {

@@ -28,9 +28,35 @@ func TestFindUnsetInScript(t *testing.T) {
 		`: ${old:=1}; rm ${old}`:                         false,
 		`for old in a b; do rm ${old}; done`:             false,
 		`read -r new old <versions; rm ${old}`:           false,
+		"cat <<EOF\nit's ${old}\nEOF":                    true,
+		"cat <<'EOF'\n${old}\nEOF":                       false,
+		`echo $old ${#old}`:                              false,
+		`export a="x y" old=1; rm ${old}`:                false,
+		`printf -v old x; rm ${old}`:                     false,
+		`: $((old = 1)); rm ${old}`:                      false,
+		`sh -c 'rm ${old}'`:                              true,
+		`sh -c true; envsubst '${old}'`:                  false,
+		`rm ${old} (`:                                    false,
 	} {
-		if got := names.FindUnsetInScript(script, false); (len(got) == 1) != want {
+		if got := names.FindUnsetInScript(script, true); (len(got) == 1) != want {
 			t.Errorf("%s: found %q", script, got)
+		}
+	}
+}
+
+func TestFindUnsetInScriptWithoutShell(t *testing.T) {
+	names := expressions.Names{IsDeclared: func(name string) bool { return name == "old" }}
+	for line, want := range map[string]bool{
+		`echo ${old}`: false,
+		`sh ${old}`:   false,
+		`sudo /bin/bash -eo pipefail -c 'rm ${old}'`: true,
+		`sh -c "rm ${old}"`:                          true,
+		`sh -c "old=1; rm ${old}"`:                   false,
+		`env old=1 sh -c 'rm ${old}'`:                false,
+		`echo ${old} sh -c`:                          false,
+	} {
+		if got := names.FindUnsetInScript(line, false); (len(got) == 1) != want {
+			t.Errorf("%s: found %q", line, got)
 		}
 	}
 }

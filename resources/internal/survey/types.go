@@ -110,7 +110,8 @@ func (s *survey) addListed(typeName string, o model.Listed) *finding {
 		setting := model.Setting{}
 		setting.Key, _ = key.(string)
 		err = properties.Decode(&setting.Value)
-		setting.IsSecret = slices.Contains(o.Secrets, setting.Key) || credentials.HasLogin(string(setting.Value))
+		isEmpty := slices.Contains([]string{`""`, "[]", "{}"}, string(setting.Value)) // invalid for a required secret
+		setting.IsSecret = slices.Contains(o.Secrets, setting.Key) && !isEmpty || credentials.HasLogin(string(setting.Value))
 		f.drafts[0].Settings = append(f.drafts[0].Settings, setting)
 	}
 	if o.HasData && !o.IsDeclared {

@@ -93,6 +93,9 @@ func (c *conversion) addKeywords() {
 		if e.typ == schema.Flush {
 			continue
 		}
+		if c.isHandler && e.typ == "exec" {
+			e.keepGuardsOnRefresh()
+		}
 		c.addPlace(e, c.when, c.selectLoop(e), c.with)
 		if e.typ == schema.Fail || e.typ == model.FactType {
 			continue

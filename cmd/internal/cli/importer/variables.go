@@ -140,9 +140,7 @@ func (c *conversion) readChanges() {
 	}
 	c.main.set("refreshonly", word("true"))
 	c.main.set("subscribe", references)
-	if c.main.get("creates") != nil || c.main.get("onlyif") != nil {
-		c.main.set("on_refresh", str("check"))
-	}
+	c.main.keepGuardsOnRefresh()
 	c.step.remarks = slices.DeleteFunc(c.step.remarks, func(text string) bool { return text == alwaysRuns })
 }
 

@@ -20,3 +20,8 @@ resources:
             - /y # fine
           environment: {A: b #c
             }
+      - c:
+          command: echo ${self.name} Fixes #12
+      - d:
+          command: login hunter #22
+          sensitive: true

@@ -1,0 +1,3 @@
+vars: {env: test}
+hierarchy: ["os:${host.os}", "env:${var.env}"]
+resources: []
