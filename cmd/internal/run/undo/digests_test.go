@@ -34,7 +34,7 @@ func TestTheFingerprintsOfAReleaseAreAsReleased(t *testing.T) {
 	sums := checkout.Sums{Inputs: map[string]checkout.InputSums{"src/** !src/*.md": {Tracked: "a digest"}}}
 	got := NewCheckout(whole, fixedDigester, func() checkout.Sums { return sums }).Fingerprint("exec#release", "file#/etc/motd")
 	for id, f := range got.Resources {
-		f.Neighbours, f.HasInputs = "", false // 0.11.0 lacks these parts
+		f.Neighbours, f.Defaults, f.HasInputs = "", "", false // 0.11.0 lacks these parts
 		got.Resources[id] = f
 	}
 	if !reflect.DeepEqual(*got, want) {
