@@ -106,7 +106,7 @@ Functions, here and in ${…}: len, string, int, float and version; for numbers 
 	{Name: "require", Kind: Refs, Meaning: "run after these resources; skip this one when one of them failed",
 		More: `A required resource that is unchanged, also because a guard kept it from running, counts as done. When one failed, or was skipped because of a failure, this resource is skipped, and the report names the failure that caused the skip.
 
-Without require, resources run in the order of the file, and a failure does not stop the resources after it.`,
+Without require, resources run in the order of the file, and a failure stops only the later commands. The key fail_fast changes that.`,
 		Example: "exec#unpack"},
 	{Name: "subscribe", Kind: Refs, Meaning: "like require, and refresh this resource when one of them changes",
 		More: `A refresh runs the command even when creates or a guard would have kept it from running. With on_refresh: check they decide. The command runs once, however many publishers change.

@@ -13,6 +13,7 @@ type Result struct {
 	RefreshedBy []string // ids of the publishers that refreshed it
 	RootCause   string   // id of the failure that a skip goes back to
 	PassesOn    string   // of a closer that ran despite a failure: that failure's id, which blocks its dependents
+	IsStopped   bool     // it, or a dependency, is a command that was skipped after a failure on which it does not depend
 	Guards      []GuardResult
 	ProcessEnd
 	Attempts int

@@ -2,7 +2,6 @@
 # command runs only when the content of its inputs has changed since its last success.
 # It waits for the command that creates one of its inputs.
 name: example-pipeline
-fail_fast: true
 defaults:
   exec: {cwd: pipeline, timeout: 10m}
 resources:

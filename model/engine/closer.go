@@ -143,6 +143,7 @@ func (w *walk) passFailureOn(n int, o *model.Result) {
 	if cause, ok := w.blocked(n); ok {
 		root := w.findRoot(cause)
 		w.nodes[n].root, o.PassesOn = root, w.results[root].ID
+		o.IsStopped = w.results[cause].IsStopped
 	}
 }
 

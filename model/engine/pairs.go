@@ -21,6 +21,8 @@ type pairs struct {
 	position []int           // by resource, its position in Manifest.Order
 
 	factUsers map[string][]int // see Manifest.MapFactUsers
+
+	declared map[string]*model.Resource // see findDeclared
 }
 
 // pair is a model.CommandPair with the indexes of its selected resources.
@@ -34,6 +36,7 @@ type pair struct {
 
 	isDeferred bool          // see defersCloser
 	early      *model.Result // see recordEarlyClose
+	shared     *sharedGuard  // nil until findUnopened needs it
 }
 
 // findPairs fills w.pairs, and adds the turns that make each opener's decision independent of the number of jobs.
@@ -132,6 +135,8 @@ func (w *walk) adaptToPairs(t Task) Task {
 	for _, outer := range w.pairs.around[t.Index] {
 		if outer.opener >= 0 && model.HasCause(w.results[outer.opener].Causes, model.CauseNotNeeded) {
 			t.idleOpener = outer.Opener
+		} else if t.unopened == nil {
+			t.unopened = w.findUnopened(outer, &t)
 		}
 	}
 	if p != nil {
@@ -173,6 +178,13 @@ func (w *walk) act(ctx context.Context, t Task) (model.Result, Rest) {
 	o, rest := w.opts.Act(ctx, t)
 	if rest != nil && t.idleOpener != "" {
 		return failed(t.Resource, o, errors.New("it became due only after "+t.idleOpener+" had found no work: apply again")), nil
+	}
+	if rest != nil && t.unopened != nil {
+		return failed(t.Resource, o, t.unopened), nil
+	}
+	if t.unopened != nil && (o.Status == model.WouldRun || o.Status == model.WouldRefresh) {
+		o.Fails = model.Yes
+		o.Warn(t.unopened.Error())
 	}
 	if spec, ok := t.Resource.Spec.(*opening); ok && rest != nil {
 		rest = w.closeFirst(spec, o, rest)

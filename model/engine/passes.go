@@ -27,6 +27,7 @@ func (w *walk) takeOverPasses() {
 		}
 		w.results[n] = o
 		w.countActed(n, &o)
+		w.noteFailure(n)
 		if root, ok := index[cmp.Or(o.RootCause, o.PassesOn)]; ok {
 			node.root = root
 		}

@@ -9,8 +9,8 @@ import (
 	"github.com/settle-cm/settle/model/shelltext"
 )
 
-// warnOfOrphanedRefreshes warns about pending refreshes for resources that are no longer declared. They are not passed on
-// to another subscriber, because a replaced resource looks like a renamed resource.
+// warnOfOrphanedRefreshes warns about pending refreshes for resources that are no longer declared, and that
+// state.FollowRenames has not passed on to a successor.
 func (r *run) warnOfOrphanedRefreshes() {
 	l := r.l
 	if len(l.Facts.Unread) > 0 { // a resource may get such a name once the facts are read

@@ -11,7 +11,7 @@ import (
 // FollowRenames moves the open work of commands that are no longer declared to their successors. A command is often its own
 // name, so correcting it renames the resource. FollowRenames updates memory, and returns the records for the journal.
 func FollowRenames(whole *model.Manifest, memory *model.Memory) []model.Record {
-	return append(moveCleanups(whole, memory), moveUnfinished(whole, memory)...)
+	return slices.Concat(moveCleanups(whole, memory), moveUnfinished(whole, memory), moveFailedRefreshes(whole, memory))
 }
 
 // moveCleanups moves an owed cleanup from an undeclared closer to the command that closes the same opener now.

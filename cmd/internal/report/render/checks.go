@@ -91,9 +91,14 @@ func checkCounts(r *model.Report) (text string) {
 		if s == model.CheckFailed {
 			n = countFailures(r)
 		}
-		if s == model.CheckUnasked && r.IsTask { // most tasks have nothing to do with most checks
-			text += describeAwaiting(r)
-		} else if n > 0 && !isOutdated {
+		if s == model.CheckUnasked {
+			awaiting, count := describeAwaiting(r)
+			text, n = text+awaiting, n-count
+			if r.IsTask { // most tasks have nothing to do with most checks
+				continue
+			}
+		}
+		if n > 0 && !isOutdated {
 			text += ", " + model.CountNoun(n, "check") + " " + styleOfCheck(s).Word
 		}
 	}
@@ -112,14 +117,16 @@ func checkCounts(r *model.Report) (text string) {
 	return text
 }
 
-// describeAwaiting returns the part of the summary line for the health checks that wait for an owed refresh.
-func describeAwaiting(r *model.Report) (text string) {
+// describeAwaiting returns the part of the summary line for the health checks that wait for an owed refresh, and their
+// number.
+func describeAwaiting(r *model.Report) (text string, n int) {
 	for i := range r.Checks {
 		if c := &r.Checks[i]; c.Awaits != "" {
 			text += ", " + escape.Text(c.ID+" is not counted, because "+c.Awaits+" has not run")
+			n++
 		}
 	}
-	return text
+	return text, n
 }
 
 // describeAlarm briefly describes a rollback, failed health checks, an undo hold, or a refresh blocked by a guard. It

@@ -87,6 +87,31 @@ func (s *Supervisor) noteRecovered(answers []verdict.Answer) {
 	}
 }
 
+// findSkippedRefreshes returns the owed refreshes whose publisher has succeeded, and whose subscriber a failure has kept
+// from running. Such a change is not live yet, so a passing health check has not tested it.
+func (s *Supervisor) findSkippedRefreshes() map[model.OwedRefresh]bool {
+	results := s.run.Walked.Results
+	hasFailed := func(o model.Result) bool { return o.Status == model.Failed && !o.Ignored }
+	if s.run.Journal == nil || !slices.ContainsFunc(results, hasFailed) {
+		return nil
+	}
+	byID := make(map[string]model.Result, len(results))
+	for n := range results {
+		byID[results[n].ID] = results[n]
+	}
+	skipped := map[model.OwedRefresh]bool{}
+	for _, owed := range s.run.Journal.Memory().Owed {
+		subscriber, isSelected := byID[owed.ID]
+		if publisher := byID[owed.By]; !isSelected || publisher.Blocks() {
+			continue
+		}
+		if subscriber.Status == model.NotReached || hasFailed(byID[subscriber.RootCause]) {
+			skipped[owed] = true
+		}
+	}
+	return skipped
+}
+
 // noteOwedRestarts adds a note for each service whose refresh was skipped after another resource failed. The service will
 // load the changed files at its next start.
 func (s *Supervisor) noteOwedRestarts() {
