@@ -200,6 +200,10 @@ func (d dice) chooseEdge(r *declaration, earlier []declaration) string {
 	if isRefreshed || r.kind == "exec" && d.oneIn(2) {
 		edge = "subscribe"
 	}
+	isGuarded := strings.Contains(r.properties, "onlyif:") || strings.Contains(r.properties, "unless:")
+	if edge == "subscribe" && isGuarded && !strings.Contains(r.properties, "on_refresh:") {
+		edge = "on_refresh: run, subscribe"
+	}
 	return fmt.Sprintf(", %s: '%s#%s'", edge, e.kind, e.name)
 }
 

@@ -122,7 +122,7 @@ func randomNode(r *rand.Rand, i int) node {
 	case 0, 1:
 		n.add("creates: out_" + n.name)
 	case 2:
-		n.add("unless: test -e out_" + n.name)
+		n.add("on_refresh: run, unless: test -e out_" + n.name)
 	case 3:
 		n.add("unchanged: true")
 		n.unchanged = true

@@ -12,14 +12,15 @@ import (
 // This file finds the lists that would therefore skip a test, or run a migration before its backup.
 
 // findLeftOut returns a problem for each selected command whose pattern under `require` matches a command with `on_request`
-// that the call does not select.
-func findLeftOut(whole *model.Manifest, selected map[string]bool) (problems model.Problems) {
+// that the call does not select. A run with --only accepts an ordinary command, because a whole apply runs it in the same way.
+func (c *Call) findLeftOut(whole *model.Manifest, selected map[string]bool) (problems model.Problems) {
 	for n := range whole.Resources {
 		r := &whole.Resources[n]
 		if len(r.Footprint.OnRequestMatches) == 0 || r.Type != "exec" {
 			continue
 		}
-		if r.IsDisabled() || !selected[r.ID()] {
+		isPartOfApply := c == nil && !r.OnRequest && !r.Footprint.IsGroup
+		if isPartOfApply || r.IsDisabled() || !selected[r.ID()] {
 			continue
 		}
 		if ids := listLeftOut(whole, r, selected); ids != nil {
