@@ -138,7 +138,7 @@ var replays = []struct {
 	{"and a kill", []Record{begin("1 x!"), run("2")}, "x!1"},
 	{"failing to start leaves none", []Record{begin("1 x!"), end("1 x nothing")}, ""},
 	{"nor does a failure while all was there", []Record{begin("1 x"), end("1 x failed")}, ""},
-	{"a failure while all is there does not lift it", []Record{begin("1 x!"), end("1 x failed"), begin("2 x"), end("2 x failed")}, "x!1"},
+	{"a failure while all is there does not lift it", []Record{begin("1 x!"), end("1 x failed"), begin("2 x"), end("2 x failed")}, "x!2"},
 	{"failing to start does not lift it", []Record{begin("1 x!"), end("1 x failed"), begin("2 x!"), end("2 x nothing")}, "x!1"},
 	{"the last attempt is named", []Record{begin("1 x!"), end("1 x failed"), begin("2 x!"), end("2 x failed")}, "x!2"},
 	{"a success lifts it", []Record{begin("1 x!"), end("1 x failed"), begin("2 x"), end("2 x stable")}, ""},

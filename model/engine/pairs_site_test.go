@@ -93,7 +93,7 @@ func (c *siteCommand) About() model.About { return model.About{Journaled: true} 
 
 func (c *siteCommand) Check(ctx context.Context, ask model.Ask) (model.Decision, error) {
 	guards := c.guards
-	guards.Exists = func(path string) (bool, string, error) { return c.site.has(path), "", nil }
+	guards.Exists = func(path string) (bool, error) { return c.site.has(path), nil }
 	guards.RunGuard = func(_ context.Context, g model.Guard) (int, error) {
 		if c.site.has(g.Command) {
 			return 0, nil

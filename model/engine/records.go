@@ -2,8 +2,8 @@ package engine
 
 import "github.com/settle-cm/settle/model"
 
-// endRecords returns the records of how a resource ended. absent is model.Record.Absent.
-func endRecords(run string, r *model.Resource, o *model.Result, absent []string) []model.Record {
+// endRecords returns the records of how a resource ended. absent and stamps are the fields of model.Record.
+func endRecords(run string, r *model.Resource, o *model.Result, absent []string, stamps map[string]string) []model.Record {
 	if !o.Settles && !o.Acted {
 		return nil
 	}
@@ -29,7 +29,7 @@ func endRecords(run string, r *model.Resource, o *model.Result, absent []string)
 	case o.Status == model.Failed:
 		record.End = model.EndFailed
 	}
-	record.Absent = absent
+	record.Absent, record.Stamps = absent, stamps
 	records := []model.Record{record}
 	if o.Owes {
 		for _, subscriber := range r.Subscribers {

@@ -48,7 +48,7 @@ func (s *spec) About() model.About { return s.about }
 
 func (s *spec) Check(ctx context.Context, ask model.Ask) (model.Decision, error) {
 	cond := s.cond
-	cond.Exists = func(path string) (bool, string, error) { return (*s.w).get(path) > 0, "", nil }
+	cond.Exists = func(path string) (bool, error) { return (*s.w).get(path) > 0, nil }
 	cond.RunGuard = func(_ context.Context, g model.Guard) (int, error) {
 		if s.guardErr != "" && (*s.w).get(s.guardErr) == 0 {
 			return 0, errors.New("cannot be read")

@@ -288,7 +288,7 @@ func TestCreatesDecidesByPaths(t *testing.T) {
 	if err := os.Symlink("nowhere", filepath.Join(dir, "out")); err != nil {
 		t.Fatal(err)
 	}
-	if d, err = spec.Check(t.Context(), model.Ask{}); err != nil || d.Act || len(d.Warnings) != 1 {
+	if d, err = spec.Check(t.Context(), model.Ask{}); err != nil || !d.Act || len(d.Warnings) != 0 {
 		t.Errorf("a dangling link: %+v, %v", d, err)
 	}
 }

@@ -50,7 +50,7 @@ func mayDisturb(r *model.Resource, memory *model.Memory) bool {
 		return false
 	}
 	isStandalone, isBound := exec.DescribeReach(r.Spec)
-	hasLeftPaths := len(memory.LeftPaths[r.ID()])+len(memory.LeftPaths[r.AliasID()]) > 0
+	hasLeftPaths := len(memory.RemainsOf(r).Paths) > 0
 	reliesOnMark := r.Footprint.Creates != nil || hasLeftPaths // only the unfinished mark shows that an output is partial
 	return !isStandalone || reliesOnMark && !isBound
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"syscall"
@@ -39,8 +40,21 @@ func (w *world) converge() {
 		if exit := cmd.ProcessState.ExitCode(); exit > 1 {
 			break
 		}
+		w.removeIncompleteOutputs()
 	}
 	w.fail("does not converge:\n%s", strings.Join(said[max(0, len(said)-3):], "\n"))
+}
+
+var skippedRetry = regexp.MustCompile(`exec#(\w+) failed: it did not succeed in run \S+, and a guard now skips it`)
+
+// removeIncompleteOutputs removes the files that satisfy a guard after a failed attempt, as a user would. A command with
+// `creates` must recover without that help.
+func (w *world) removeIncompleteOutputs() {
+	for _, match := range skippedRetry.FindAllStringSubmatch(w.output(), -1) {
+		if err := os.Remove(filepath.Join(w.dir, "out_"+match[1])); err != nil {
+			w.Fatal(err)
+		}
+	}
 }
 
 func (w *world) memory() model.Memory {

@@ -50,17 +50,17 @@ func mapClosers(whole *model.Manifest) map[string]string {
 // moveUnfinished handles failed commands. If a declared command has a path under `creates` that the failed command left, it
 // takes over the failed command's state, and so runs although the path exists.
 func moveUnfinished(whole *model.Manifest, memory *model.Memory) (records []model.Record) {
-	if len(memory.LeftPaths) == 0 {
+	if len(memory.Remains) == 0 {
 		return nil
 	}
 	declared := whole.ListIDs()
-	for _, id := range slices.Sorted(maps.Keys(memory.LeftPaths)) {
+	for _, id := range slices.Sorted(maps.Keys(memory.Remains)) {
 		if declared[id] {
 			continue
 		}
 		isOwed := func(o model.OwedRefresh) bool { return o.ID == id }
-		successors := listCreators(whole, memory.LeftPaths[id])
-		if len(successors) == 0 && (len(memory.LeftPaths[id]) > 0 || slices.ContainsFunc(memory.Owed, isOwed)) {
+		successors := listCreators(whole, memory.Remains[id].Paths)
+		if len(successors) == 0 {
 			continue // a later manifest may have the path or the name again
 		}
 		for _, successor := range successors {
@@ -68,7 +68,7 @@ func moveUnfinished(whole *model.Manifest, memory *model.Memory) (records []mode
 		}
 		records = append(records, model.Record{Kind: model.RecordForget, ID: id}) // last, so that a truncated journal loses nothing
 		delete(memory.Unfinished, id)
-		delete(memory.LeftPaths, id)
+		delete(memory.Remains, id)
 		memory.Owed = slices.DeleteFunc(slices.Clone(memory.Owed), isOwed)
 	}
 	memory.Owe(records)
@@ -99,8 +99,11 @@ func listCreators(whole *model.Manifest, sums []string) (ids []string) {
 // updates memory, except for the refreshes.
 func copyUnfinished(memory *model.Memory, from, to string) []model.Record {
 	memory.Unfinished[to] = memory.Unfinished[from]
-	memory.LeftPaths[to] = slices.Concat(memory.LeftPaths[to], memory.LeftPaths[from])
-	records := []model.Record{{Kind: model.RecordUnfinished, ID: to, Run: memory.Unfinished[to], Left: memory.LeftPaths[to]}}
+	stamps := map[string]string{}
+	maps.Copy(stamps, memory.Remains[to].Stamps)
+	maps.Copy(stamps, memory.Remains[from].Stamps)
+	memory.Remains[to] = model.Remains{Paths: slices.Concat(memory.Remains[to].Paths, memory.Remains[from].Paths), Stamps: stamps}
+	records := []model.Record{memory.RecordMark(to)}
 	if stray, mayRun := memory.Strays[from]; mayRun {
 		stray.ID = to
 		memory.Strays[to] = stray
