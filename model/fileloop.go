@@ -14,13 +14,4 @@ type FileLoop struct {
 	Matches func(path string) bool
 	// FindPattern returns the pattern through which a file that was missing during the load would add an item, or "".
 	FindPattern func(path string) string
-	// ListSkipped returns the hidden files and the directories that a pattern has skipped, and no other pattern has matched.
-	ListSkipped func() []SkippedPath
-}
-
-// SkippedPath is a hidden file or a directory that a pattern of files() has skipped.
-type SkippedPath struct {
-	Path    string // relative to FileLoop.Dir; a directory ends with a slash
-	Pattern string // as passed to files()
-	Wider   string // a pattern that matches the file, or files in the directory
 }

@@ -32,12 +32,6 @@ func (e *Env) addFileLoop(f Frame, n *yaml.Node, x *value.Expr, patterns []strin
 		return slices.IndexFunc(patterns, func(pattern string) bool { return matchesPath(f.Dir, pattern, file) })
 	}
 	loop.Matches = func(file string) bool { return indexPattern(file) >= 0 }
-	loop.ListSkipped = func() (skipped []model.SkippedPath) {
-		for _, pattern := range patterns {
-			skipped = append(skipped, m.listSkipped(f.Dir, pattern)...)
-		}
-		return skipped
-	}
 	loop.FindPattern = func(file string) string {
 		at := indexPattern(file)
 		if at < 0 || m.hasMatched(file) || evaluations == maxEvaluations {

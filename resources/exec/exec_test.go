@@ -14,7 +14,6 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/settle-cm/settle/model"
-	inputfiles "github.com/settle-cm/settle/providers/inputs"
 )
 
 // runner answers for processes: it notes what it was asked to run, and ends as told.
@@ -68,11 +67,8 @@ func words(line string, _ []model.Placeholder) ([]string, error) {
 
 func options(r *runner, environ ...string) Options {
 	none := func(string, []model.Placeholder) []model.Advice { return nil }
-	memory := &inputfiles.Memory{}
 	return Options{
-		Inputs: Inputs{
-			Key: func(bool) []byte { return nil }, ReadCreatesRecord: memory.ReadCreatesRecord, SaveCreatesRecord: memory.SaveCreatesRecord,
-		},
+		Inputs:   Inputs{Key: func(bool) []byte { return nil }},
 		Run:      r.run,
 		LookPath: func(name, _ string, _ []string) (string, error) { return name, nil },
 		Posix:    Provider{Argv: words, Warnings: none},

@@ -7,9 +7,9 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// This file has what the notes on an edited command and on an edited script share: each note appears once for each version.
+// This file makes the note on an edited script appear once for each version of the script.
 
-// seenVersions lists the versions of scripts, or of a declaration, that need no note: the command has run with them, or they have
+// seenVersions lists the versions of scripts that need no note: the command has run with them, or they have
 // had their note. It has several versions of a subject, so that switching between two branches repeats no note.
 //
 // The entries are separated by spaces, oldest first. Each is the keyed digest of a subject, a colon, and the keyed digest of the
@@ -28,14 +28,6 @@ func (s seenVersions) add(key []byte, subject, version []string) (updated seenVe
 	prefix, entries := sumTexts(key, subject)+":", strings.Fields(string(s))
 	entries = append(entries[max(0, len(entries)+1-maxSeen):], prefix+digest)
 	return seenVersions(strings.Join(entries, " ")), strings.Contains(string(s), prefix)
-}
-
-// replace returns s with only this version of a subject.
-func (s seenVersions) replace(key []byte, subject, version []string) seenVersions {
-	prefix := sumTexts(key, subject) + ":"
-	others := slices.DeleteFunc(strings.Fields(string(s)), func(entry string) bool { return strings.HasPrefix(entry, prefix) })
-	s, _ = seenVersions(strings.Join(others, " ")).add(key, subject, version)
-	return s
 }
 
 // canRecordNote reports whether the notes of this Check reach the report, and the state can record that.

@@ -6,18 +6,8 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
 )
-
-// IsSymlink reports whether spec is a `file` with `ensure: link`.
-func IsSymlink(spec model.Spec) bool {
-	if guarded, ok := spec.(model.Guarded); ok {
-		return IsSymlink(guarded.Unguarded())
-	}
-	f, ok := spec.(*file)
-	return ok && f.kind == disk.Link
-}
 
 // noteTarget returns a note if the symlink that is about to be written will probably not work as meant. Check calls it only
 // for a change, so a symlink that is as declared gets no note. hasPendingDependency is Ask.Early.

@@ -27,12 +27,8 @@ func (r *run) addControllerNotes() {
 }
 
 // announceOnce makes --quiet print each warning with a OnceKey until an apply has reported it, so that a timer sends one mail.
-// It also stores otherKeys, which mark one-time notes as printed.
-func (r *run) announceOnce(otherKeys []string) error {
+func (r *run) announceOnce() error {
 	warnings := groupByOnceKey(&r.l.Report)
-	for _, key := range otherKeys {
-		warnings[key] = []*model.Problem{}
-	}
 	if len(warnings) == 0 {
 		return nil
 	}

@@ -61,10 +61,25 @@ func leftBehindNotes(r *model.Report) (notes []model.Problem) {
 		}
 		notes = append(notes, model.Problem{Advice: advice, Note: true})
 	}
-	if r.Backup != nil {
+	if r.Backup != nil && !isBackupNamed(r) {
 		notes = append(notes, noteBackup(r.Run, r.Backup))
 	}
 	return notes
+}
+
+// isBackupNamed reports whether the notes of the resources already give a `settle restore` for the run's backup. A command or
+// `provision` names all that it backs up. Other types name nothing, so any change of theirs keeps the final note.
+func isBackupNamed(r *model.Report) (isNamed bool) {
+	namesRestore := func(w model.Problem) bool { return strings.Contains(w.Message, "settle restore "+r.Run) }
+	for i := range r.Resources {
+		switch o := &r.Resources[i]; {
+		case slices.ContainsFunc(o.Warnings, namesRestore):
+			isNamed = true
+		case o.Type != "exec" && o.Status != model.Stable:
+			return false
+		}
+	}
+	return isNamed
 }
 
 // noteBackup returns the note that names the backup of a run, and the command that restores it.
