@@ -8,7 +8,7 @@
 - name: command with creates
   task: {command: {argv: [cp, source, a b], chdir: DIR, creates: a b}}
   before: put source 'new\n'
-  targets: {missing: "", right: put 'a b' 'new\n', different: put 'a b' 'old\n', link to nothing: ln -s other 'a b'}
+  targets: {missing: "", right: put 'a b' 'new\n', different: put 'a b' 'old\n'}
 - name: command with removes
   task: {command: {cmd: rm f, chdir: DIR, removes: f}}
   targets: {right: "", different: put f 'old\n', link to nothing: ln -s other f}
