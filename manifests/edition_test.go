@@ -10,7 +10,7 @@ import (
 
 func TestTheKeysEditionAndHoldHaveOneValue(t *testing.T) {
 	t.Parallel()
-	const step = "is not supported after settle 0.11; with settle 0.11, write edition: 3, read the plan and apply; see settle help upgrading"
+	const step = "is not supported after settle 0.11; delete the key, and read the plan before you apply; see settle help upgrading"
 	for _, row := range []struct{ name, main, included, ofType, want string }{
 		{name: "no key"},
 		{name: "3 everywhere", main: "edition: 3", included: "edition: 3", ofType: "edition: 3"},

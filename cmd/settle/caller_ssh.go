@@ -37,7 +37,6 @@ func (t onTarget) run(a *app) []exit.Ending {
 // addController adds the controller's settings to a plan or an apply on a target host.
 func (j *job) addController(g *server.Guest) {
 	j.HasNextLogin, j.Rollout = g.HasNextLogin, g.Rollout
-	j.ControllerPath = g.ManifestPath
 	if !g.HasNextLogin {
 		j.LastingLogin = g.Login().User()
 	}

@@ -37,7 +37,7 @@ func (f *File) checkEditionFrom(oldest int, sink *entry.Sink) bool {
 		f.Refuse(sink, n, fmt.Sprintf("this settle knows no edition after %d, and the file has edition %d", edition, written), "upgrade settle")
 	case written < oldest:
 		f.Refuse(sink, n, fmt.Sprintf("edition %d is not supported after settle 0.11", written),
-			"with settle 0.11, write edition: 3, read the plan and apply; see settle help upgrading")
+			"delete the key, and read the plan before you apply; see settle help upgrading")
 	default:
 		return true
 	}

@@ -1,17 +1,14 @@
 package run
 
 import (
-	"path/filepath"
 	"slices"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/project"
-	"github.com/settle-cm/settle/cmd/internal/project/argfiles"
 	"github.com/settle-cm/settle/cmd/internal/run/identity"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/journal"
-	"github.com/settle-cm/settle/providers/posix"
 )
 
 // This file has the upgrade stop. settle 0.11 and earlier apply a manifest without `edition` by other rules, and some of the
@@ -126,7 +123,7 @@ func (r *run) markUpgraded() {
 // warning nor the log of an unattended run.
 func (r *run) adviseOnUpgrade() string {
 	const key, more = "write edition: 3 in the manifest", " (see settle help upgrading)"
-	confirm := "review the plan once with " + r.formatConfirmCommand()
+	const confirm = "review the plan once by adding --confirm to your usual settle apply of the whole manifest"
 	inventory := r.l.Inventory()
 	isOfFleet := r.l.Guest == nil && inventory.IsListed && inventory.FactsFile == ""
 	switch {
@@ -138,24 +135,4 @@ func (r *run) adviseOnUpgrade() string {
 		return key + ", and push that commit" + more
 	}
 	return confirm + ", or " + key + more
-}
-
-// formatConfirmCommand returns the `settle apply --confirm` that reaches this state from the user's working directory.
-func (r *run) formatConfirmCommand() string {
-	words, path := []string{"settle", "apply", "--confirm"}, r.l.Path
-	switch inventory := r.l.Inventory(); {
-	case r.l.Guest != nil:
-		words, path = append(words, r.ListHostFlags()...), r.ControllerPath
-	case inventory.FactsFile != "":
-		words = append(words, "--as", inventory.Name)
-	case r.l.HasHosts():
-		words = append(words, "--local")
-	}
-	if r.StateDir != "" {
-		words = append(words, "--state-dir", r.StateDir)
-	}
-	if filepath.Clean(path) != argfiles.DefaultManifest {
-		words = append(words, path)
-	}
-	return posix.Join(words)
 }

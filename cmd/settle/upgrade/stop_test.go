@@ -67,7 +67,7 @@ func TestEdition2IsRefusedBeforeAnyChange(t *testing.T) {
 			s.Skip("this recording has no manifest of edition 2")
 		}
 		before := s.changeTimes()
-		if out := s.run(65, "settle apply late/settle.yaml"); !strings.Contains(out, "write edition: 3") {
+		if out := s.run(65, "settle apply late/settle.yaml"); !strings.Contains(out, "delete the key") {
 			s.Errorf("the refusal lacks the upgrade step:\n%s", out)
 		}
 		if diff := cmp.Diff(before, s.changeTimes()); diff != "" {
