@@ -13,27 +13,41 @@ import (
 
 // ListScripts returns the files of the project that the command r may start, without those that `inputs` lists or excludes.
 // They are relative to the directory of m.
-func ListScripts(m *model.Manifest, r *model.Resource) (names []string) {
-	if r.Footprint.ListScripts == nil {
+func ListScripts(m *model.Manifest, r *model.Resource) []string {
+	return nameScripts(m, r.Footprint.ListScripts)
+}
+
+// ListCheckScripts is ListScripts for a health check.
+func ListCheckScripts(m *model.Manifest, c *model.Check) []string {
+	return nameScripts(m, c.ListScripts)
+}
+
+func nameScripts(m *model.Manifest, list func() []string) (names []string) {
+	if list == nil {
 		return nil
 	}
-	for _, path := range r.Footprint.ListScripts() {
+	for _, path := range list() {
 		name, _ := filepath.Rel(m.Dir, path) // both are absolute
 		names = append(names, name)
 	}
 	return names
 }
 
-// locateScripts maps the results of ListScripts that are regular files to their places relative to the checkout at top.
+// locateScripts maps the scripts of all commands and health checks to their places relative to the checkout at top.
 func locateScripts(m *model.Manifest, dir, top string) map[string]inputPattern {
-	scripts := map[string]inputPattern{}
+	var names []string
 	for n := range m.Resources {
-		for _, name := range ListScripts(m, &m.Resources[n]) {
-			path := git.Resolve(filepath.Join(dir, name))
-			if info, err := os.Stat(path); err == nil && info.Mode().IsRegular() {
-				inside, _ := filepath.Rel(top, path) // both are absolute
-				scripts[name] = inputPattern{base: inside}
-			}
+		names = append(names, ListScripts(m, &m.Resources[n])...)
+	}
+	for n := range m.Checks {
+		names = append(names, ListCheckScripts(m, &m.Checks[n])...)
+	}
+	scripts := map[string]inputPattern{}
+	for _, name := range names {
+		path := git.Resolve(filepath.Join(dir, name))
+		if info, err := os.Stat(path); err == nil && info.Mode().IsRegular() {
+			inside, _ := filepath.Rel(top, path) // both are absolute
+			scripts[name] = inputPattern{base: inside}
 		}
 	}
 	return scripts

@@ -7,14 +7,14 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/run/undo"
 )
 
-// --again and a higher `again` retry held releases. If a release that `settle undo` has rolled back differs, the user means that
-// fix, and the unchanged releases stay held. Otherwise the fix of one application would deploy the bad release of another.
+// --again and a higher `again` retry held releases. If a held release differs, the user means that fix, and the unchanged
+// releases stay held. Otherwise the fix of one application would deploy the bad release of another.
 
 // limitRetry finds the fixes that this run retries, and returns the stored holds with each such fix in a hold of its own.
 func (s *Supervisor) limitRetry(ctx context.Context, stored undo.Holds) (all undo.Holds) {
 	whole := s.run.Project.Whole
 	for _, found := range stored {
-		if !found.IsSticky || !s.run.Again && !found.IsRetriedBy(whole) {
+		if found.FollowsLockOut() && !found.IsSticky || !s.run.Again && !found.HasLowerAgain(whole) {
 			all = append(all, found)
 			continue
 		}
@@ -38,16 +38,12 @@ func (s *Supervisor) limitRetry(ctx context.Context, stored undo.Holds) (all und
 	return all
 }
 
-// isLeftOutOfRetry reports whether this run retries only the fixes of other releases. Commands and other resources are judged
-// apart, because an edited file is not the fix of a command.
-func (s *Supervisor) isLeftOutOfRetry(hold *undo.Hold) (isLeftOut bool) {
-	for _, fixed := range s.fixes {
-		if hold == fixed || slices.ContainsFunc(hold.ListDeployed(), fixed.HasChange) {
-			return false
-		}
-		isLeftOut = isLeftOut || fixed.HasCommand() == hold.HasCommand()
+// isLeftOutOfRetry reports whether this run retries only the fixes of other releases.
+func (s *Supervisor) isLeftOutOfRetry(hold *undo.Hold) bool {
+	isFix := func(fixed *undo.Hold) bool {
+		return hold == fixed || slices.ContainsFunc(hold.ListDeployed(), fixed.HasChange)
 	}
-	return isLeftOut && !hold.FollowsLockOut()
+	return len(s.fixes) > 0 && !slices.ContainsFunc(s.fixes, isFix) && !hold.FollowsLockOut()
 }
 
 // isAgainFor reports whether the flag --again applies to a hold.

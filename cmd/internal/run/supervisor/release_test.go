@@ -94,6 +94,7 @@ func TestAgainRetriesOnlyTheFixedReleases(t *testing.T) {
 		oneHold  = "app=v1 api=v1 | app=v2 api=v2 | undo | "
 		twoHolds = "app=v1 api=v1 | app=v2 api=v1 | app=v2 api=v2 | undo | undo | "
 		mixed    = "app=v1 motd=a | app=v2 motd=a | app=v2 motd=b | undo | undo | "
+		checked  = "live app=v1 api=v1 | live app=v1 api=v2 | undo | live app=bad api=v1 | "
 		onlyFix  = "api=v1 app=v1,v3; held exec#api"
 		both     = "api=v1,v2 app=v1,v3"
 	)
@@ -108,8 +109,10 @@ func TestAgainRetriesOnlyTheFixedReleases(t *testing.T) {
 		{"the next run with that again", oneHold + "app=v3 api=v2 again=1 | app=v3 api=v2 again=1", onlyFix},
 		{"a still higher again", oneHold + "app=v3 api=v2 again=1 | app=v3 api=v2 again=2", both},
 		{"--only names the unchanged release", oneHold + "app=v3 api=v2 --again --only=exec#api", "api=v1,v2 app=v1"},
-		{"an edited file is not the fix of a command", mixed + "app=v2 motd=c --again", "app=v1,v2 motd=c"},
-		{"an edited command is not the fix of a file", mixed + "app=v3 motd=b --again", "app=v1,v3 motd=b"},
+		{"the fix of a file leaves a command held", mixed + "app=v2 motd=c --again", "app=v1 motd=c; held exec#app"},
+		{"the fix of a command leaves a file held", mixed + "app=v3 motd=b --again", "app=v1,v3 motd=a; held file#motd"},
+		{"the fix after a failed check", checked + "live app=v3 api=v2 --again", onlyFix},
+		{"the fix after a failed check, with a higher again", checked + "live app=v3 api=v2 again=1", onlyFix},
 	})
 }
 

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/settle-cm/settle/cmd/internal/checkout"
 	"github.com/settle-cm/settle/cmd/internal/run/lockout"
 	"github.com/settle-cm/settle/cmd/internal/run/undo"
 	"github.com/settle-cm/settle/cmd/internal/run/verdict"
@@ -115,6 +116,7 @@ func (s *Supervisor) rollBack(ctx context.Context, record *undo.Record, order un
 		Reversers: s.run.NewTable(redactor).Reversers, Redact: redactor.RedactPaths, WaitingRemovals: s.listWaitingRemovals(),
 		FollowsHold: len(s.holds) > 0 && !order.OnlyRefreshes,
 		Digester:    s.digester(),
+		ReadSums:    func() checkout.Sums { return s.sumInitialInputs(context.WithoutCancel(ctx)) },
 	})
 	s.undone = append(s.undone, result.Changed...)
 	s.logins.AfterUndo(ctx, order, result.Report.Stayed)

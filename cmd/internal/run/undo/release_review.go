@@ -103,12 +103,11 @@ func (h *Hold) findRetryReason(c *Checkout) string {
 		return againIncreased
 	}
 	for _, id := range slices.Sorted(maps.Keys(h.Cause.Checks)) {
-		check, sum := findCheck(c.whole, id), h.Cause.Checks[id]
-		switch {
+		switch check := findCheck(c.whole, id); {
 		case check == nil && !slices.ContainsFunc(c.whole.Resources, isUndecided):
 			return id + " was deleted or turned off"
 		case check == nil:
-		case check.Sum != "" && sum != "" && check.Sum != sum, differ(h.Cause.Unevaluated[id], c.digester.hashDigest(check.Unevaluated)):
+		case h.Cause.isEdited(check, c):
 			return id + " has changed"
 		}
 	}
