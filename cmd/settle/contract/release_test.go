@@ -186,8 +186,9 @@ func compareSequence(t *testing.T, s sequence) (steps []difference) {
 }
 
 // presentRules selects this tree's rules in 0.11, whose default rules are older. Both programs get the same manifest, because
-// a saved plan contains its digest.
-const presentRules = "edition: 3\nhold: release\n"
+// a saved plan contains its digest. `fail_fast: false` lets commands follow a failure in both, so that the steps after a
+// failure stay comparable.
+const presentRules = "edition: 3\nhold: release\nfail_fast: false\n"
 
 // observer collects the outcomes of one program.
 type observer struct {
