@@ -70,7 +70,7 @@ func ReadFacts(in Inputs, ccm bool, declared []string, sink *entry.Sink) (given,
 		var read value.Map
 		for key, n := range f.Pairs() {
 			if slices.Contains(declared, key.Value) || !ccm && strings.Contains(key.Value, "#") {
-				own = own.With([]string{key.Value}, PlainWithNull(n))
+				own = own.With([]string{key.Value}, Written(f.File, n))
 				continue
 			}
 			if !isKnown(key.Value, f.Pos(key)) {

@@ -6,7 +6,10 @@ import (
 	"fmt"
 	"strings"
 
+	"gopkg.in/yaml.v3"
+
 	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/model/budget"
 	"github.com/settle-cm/settle/model/value"
 )
@@ -14,117 +17,95 @@ import (
 // jsonPerYAML is the number of JSON values that use as much memory as one yaml.Node.
 const jsonPerYAML = 6
 
-// parseJSON parses JSON into the same value as PlainWithNull would. It bypasses the YAML parser, because a fact would hit
-// the limit on YAML nodes at half of its allowed size.
+var errTooDeep = fmt.Errorf("it exceeds a limit: nested deeper than %d levels", entry.MaxDepth)
+
+// parseJSON parses JSON into the same value as Written would, except that the last of several equal keys wins. It bypasses
+// the YAML parser, because a fact would hit the limit on YAML nodes at half of its allowed size.
 func parseJSON(text string, spend *budget.Budget) (any, error) {
 	if !spend.Spend(budget.FileBytes, len(text)) {
 		return nil, spend.Err()
 	}
-	r := jsonReader{text: text}
-	wrong, isWrong := errors.AsType[*json.SyntaxError](json.Unmarshal([]byte(text), new(json.RawMessage)))
-	if isWrong && !strings.HasSuffix(wrong.Error(), "exceeded max depth") { // r.read reports excessive nesting, at a lower limit
-		r.at = int(wrong.Offset)
-		return nil, r.fail("it is not valid JSON")
+	if wrong, isWrong := errors.AsType[*json.SyntaxError](json.Unmarshal([]byte(text), new(json.RawMessage))); isWrong {
+		return nil, explainSyntax(text, wrong)
 	}
-	v, err := r.read(1)
-	if !spend.Spend(budget.YAMLValues, r.values/jsonPerYAML) {
+	r := jsonReader{Decoder: json.NewDecoder(strings.NewReader(text))}
+	r.UseNumber()
+	v := r.read(1)
+	switch {
+	case !spend.Spend(budget.YAMLValues, r.values/jsonPerYAML):
 		return nil, spend.Err()
-	}
-	if v == (value.Null{}) {
+	case r.depth > entry.MaxDepth:
+		return nil, errTooDeep
+	case v == value.Null{}:
 		return nil, errEmpty
 	}
-	return v, err
+	return v, nil
 }
 
-// jsonReader parses JSON that is already known to be valid.
-type jsonReader struct {
-	text   string
-	at     int
-	values int // number of values and keys read so far
-}
-
-func (r *jsonReader) fail(reason string) error {
-	return fmt.Errorf("%s (line %d)", reason, 1+strings.Count(r.text[:r.at], "\n"))
-}
-
-// peek skips separators, and returns the first byte of the next value or closing bracket.
-func (r *jsonReader) peek() byte {
-	for strings.IndexByte(" \t\r\n,:", r.text[r.at]) >= 0 {
-		r.at++
-	}
-	return r.text[r.at]
-}
-
-func (r *jsonReader) read(depth int) (any, error) {
-	r.values++
-	first := r.peek()
+// explainSyntax returns the error for a text that is not JSON. It omits the library's message, which quotes the text.
+func explainSyntax(text string, wrong *json.SyntaxError) error {
 	switch {
-	case depth > entry.MaxDepth:
-		return nil, r.fail(fmt.Sprintf("it exceeds a limit: nested deeper than %d levels", entry.MaxDepth))
-	case first == '[':
+	case strings.TrimSpace(text) == "":
+		return errEmpty
+	case strings.HasSuffix(wrong.Error(), "exceeded max depth"):
+		return errTooDeep
+	}
+	before, at, cause := text[:wrong.Offset-1], text[wrong.Offset-1], ""
+	switch {
+	case strings.HasPrefix(wrong.Error(), "unexpected end"):
+		cause = ": it ends too early"
+	case at == '/' || at == '#':
+		cause = ": JSON has no comments"
+	case (at == '}' || at == ']') && strings.HasSuffix(strings.TrimSpace(before), ","):
+		cause = ": JSON allows no comma after the last item"
+	}
+	return fmt.Errorf("it is not valid JSON (line %d)%s", 1+strings.Count(before, "\n"), cause)
+}
+
+// jsonReader converts the tokens of valid JSON. json.Unmarshal would lose the order of the keys, which for_each and
+// templates follow.
+type jsonReader struct {
+	*json.Decoder
+	values int // number of values and keys read so far
+	depth  int // of the deepest value so far
+}
+
+func (r *jsonReader) read(depth int) any {
+	r.values, r.depth = r.values+1, max(r.depth, depth)
+	token, _ := r.Token() // parseJSON has validated the text
+	switch token {
+	case json.Delim('['):
 		return r.readList(depth)
-	case first == '{':
+	case json.Delim('{'):
 		return r.readMap(depth)
-	case first == '"':
-		return r.readString()
+	case nil:
+		return value.Null{}
 	}
-	word := r.text[r.at:]
-	if end := strings.IndexAny(word, " \t\r\n,]}"); end >= 0 {
-		word = word[:end]
+	if number, ok := token.(json.Number); ok {
+		return readScalar(&parse.File{Path: "a JSON fact"}, &yaml.Node{Value: string(number)})
 	}
-	r.at += len(word)
-	if word == "null" {
-		return value.Null{}, nil
-	}
-	return value.ParseWord(word), nil
+	return token // a string or a bool
 }
 
-func (r *jsonReader) readList(depth int) ([]any, error) {
+func (r *jsonReader) readList(depth int) []any {
 	list := []any{}
-	for r.at++; r.peek() != ']'; {
-		item, err := r.read(depth + 1)
-		if err != nil {
-			return nil, err
-		}
-		list = append(list, item)
+	for r.More() {
+		list = append(list, r.read(depth+1))
 	}
-	r.at++
-	return list, nil
+	_, _ = r.Token() // the closing bracket
+	return list
 }
 
-func (r *jsonReader) readMap(depth int) (value.Map, error) {
-	m, seen := value.Map{}, map[string]bool{}
-	for r.at++; r.peek() != '}'; {
-		key, err := r.readString()
-		if err != nil {
-			return nil, err
+func (r *jsonReader) readMap(depth int) value.Map {
+	m, indexes := value.Map{}, map[string]int{}
+	for r.More() {
+		key, _ := r.read(depth).(string)
+		if _, isRepeated := indexes[key]; !isRepeated {
+			indexes[key] = len(m)
+			m = append(m, value.Entry{Key: key})
 		}
-		if seen[key] {
-			return nil, r.fail("it has a key twice")
-		}
-		under, err := r.read(depth + 1)
-		if err != nil {
-			return nil, err
-		}
-		r.values++
-		m, seen[key] = append(m, value.Entry{Key: key, Value: under}), true
+		m[indexes[key]].Value = r.read(depth + 1)
 	}
-	r.at++
-	return m, nil
-}
-
-func (r *jsonReader) readString() (string, error) {
-	start := r.at
-	for r.at++; r.text[r.at] != '"'; r.at++ {
-		if r.text[r.at] == '\\' {
-			r.at++
-		}
-	}
-	r.at++
-	if inner := r.text[start+1 : r.at-1]; !strings.Contains(inner, `\`) {
-		return inner, nil
-	}
-	var text string
-	err := json.Unmarshal([]byte(r.text[start:r.at]), &text)
-	return text, err
+	_, _ = r.Token() // the closing brace
+	return m
 }

@@ -40,7 +40,7 @@ var errEmpty = errors.New("it is empty or null")
 func parseYAML(text string, spend *budget.Budget) (any, error) {
 	sink := entry.NewSink("")
 	sink.Budget = spend
-	f := parse.Parse("", []byte(text), sink)
+	f := parse.Parse("a YAML fact", []byte(text), sink)
 	if f.Root != nil {
 		f.Check(parse.Counts{}, sink)
 	}
@@ -56,5 +56,5 @@ func parseYAML(text string, spend *budget.Budget) (any, error) {
 	case f.Root == nil || parse.IsNull(f.Root):
 		return nil, errEmpty
 	}
-	return PlainWithNull(f.Root), nil
+	return Written(f, f.Root), nil
 }

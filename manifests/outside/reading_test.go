@@ -9,6 +9,7 @@ import (
 	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/model/budget"
+	"github.com/settle-cm/settle/model/value"
 	"github.com/settle-cm/settle/testdata/tier"
 )
 
@@ -21,9 +22,24 @@ func TestJSONFactHasTheValueOfTheSameYAML(t *testing.T) {
 	} {
 		got, err := outside.ParseFact(text, "json", nil)
 		want, wrong := outside.ParseFact(string(parse.FromJSON([]byte(text))), "yaml", nil)
-		if err != nil || wrong != nil || !reflect.DeepEqual(got, want) {
+		if err != nil || wrong != nil || !reflect.DeepEqual(describe(got), describe(want)) {
 			t.Errorf("%s is %#v (%v), want %#v (%v)", text, got, err, want, wrong)
 		}
+	}
+}
+
+// describe returns the JSON of a value, and the Go type of each scalar. It omits the positions, which only YAML has.
+func describe(v any) []string {
+	list := []string{value.JSON(v)}
+	value.EachScalar(v, func(scalar any) { list = append(list, fmt.Sprintf("%T", scalar)) })
+	return list
+}
+
+func TestLastOfEqualJSONKeysWins(t *testing.T) {
+	t.Parallel()
+	got, err := outside.ParseFact(`{"b": 1, "a": {"//": "one", "//": "two"}, "b": [2]}`, "json", nil)
+	if want := `{"b":[2],"a":{"//":"two"}}`; err != nil || value.JSON(got) != want {
+		t.Errorf("%s (%v), want %s", value.JSON(got), err, want)
 	}
 }
 
@@ -45,10 +61,12 @@ func TestRefusedFactSaysWhyAndQuotesNothing(t *testing.T) {
 		aliases += fmt.Sprintf("a%d: &a%[1]d [*a%d, *a%[2]d]\n", n+1, n)
 	}
 	for _, tt := range []struct{ format, text, want string }{
-		{"json", "", "it is not valid JSON (line 1)"},
+		{"json", "\n", "it is empty or null"},
+		{"json", `["hunter22"`, "it is not valid JSON (line 1): it ends too early"},
+		{"json", "{\n// hunter22\n}", "it is not valid JSON (line 2): JSON has no comments"},
+		{"json", "[1,\n]", "it is not valid JSON (line 2): JSON allows no comma after the last item"},
 		{"json", "[\nhunter22]", "it is not valid JSON (line 2)"},
 		{"json", "null", "it is empty or null"},
-		{"json", "{\"hunter22\": 1,\n\"hunter22\": 2}", "it has a key twice (line 2)"},
 		{"json", nest(101), "it exceeds a limit: nested deeper than 100 levels"},
 		{"json", nest(20_000), "it exceeds a limit: nested deeper than 100 levels"},
 		{"yaml", "a: 1\nb: 'hunter22", "it is not valid YAML (line 2)"},
@@ -58,9 +76,9 @@ func TestRefusedFactSaysWhyAndQuotesNothing(t *testing.T) {
 		{"yaml", aliases, "it exceeds a limit: too many aliases"},
 		{"yaml", strings.Repeat("- 0\n", 1_600_000), "it exceeds a limit: more than 1,500,000 values"},
 	} {
-		_, err := outside.ParseFact(tt.text, tt.format, new(budget.Budget))
-		if got := fmt.Sprint(err); !strings.Contains(got, tt.want) || strings.Contains(got, "hunter22") {
-			t.Errorf("%s %.30q: %s, want %s", tt.format, tt.text, got, tt.want)
+		v, err := outside.ParseFact(tt.text, tt.format, new(budget.Budget))
+		if got := fmt.Sprint(err); v != nil || !strings.Contains(got, tt.want) || strings.Contains(got, "hunter22") {
+			t.Errorf("%s %.30q: %T and %s, want no value and %s", tt.format, tt.text, v, got, tt.want)
 		}
 	}
 	for _, format := range []string{"json", "yaml"} {
