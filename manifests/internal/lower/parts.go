@@ -89,6 +89,8 @@ type resource struct {
 	instances []*instance // all instances in ways
 	index     int         // index in Entries.Resources; -1 until it is added
 
+	writtenAlias string // in a CCM manifest, its alias before appliedNames.name renamed it
+
 	hasUndecided bool // a merged declaration's condition depends on an unread fact
 
 	setBy map[string]*resource  // for each property set by a merge, the declaration that set it
