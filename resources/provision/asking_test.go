@@ -193,7 +193,7 @@ func TestNothingOfTheInputShows(t *testing.T) {
 	}
 	s.script(`cat >/dev/null; echo '{"defer": true, "msg": "toomanysecrets!"}'`)
 	s.want(s.apply(ed25519), model.Deferred, "***!")
-	s.script(`cat >/dev/null; echo '{"toomanysecrets": true}'`)
+	s.script(`cat >/dev/null; echo '{"toomanysecrets": true, "configuration": {"toomanysecrets": null, "a=toomanysecrets": ""}}'`)
 	o := s.apply(ed25519)
 	if strings.Contains(o.Reason, "toomanysecrets") || strings.Contains(o.Warnings[0], "toomanysecrets") {
 		t.Errorf("%s, %v", o.Reason, o.Warnings)
@@ -284,7 +284,7 @@ func TestASensitiveProvision(t *testing.T) {
 	check(s.apply(sensitive), model.Failed, "helper *** for "+identity+": its answer is refused; settle helper run says why")
 	s.script("cat >/dev/null; echo hunter2 >&2; exit 1")
 	check(s.apply(sensitive), model.Failed, "helper *** for "+identity+": exited 1")
-	s.answers(minimal(`, "hunter2": 1, "action_policies": {"a.policy": "hunter2"}`))
+	s.answers(minimal(`, "action_policies": {"a.policy": "hunter2", "hunter2.policy": null}`))
 	check(s.apply(sensitive), model.Changed, "policies/a.policy written, server.conf written")
 	s.answers(minimal(`, "action_policies": {"a.policy": "hunter2 "}`))
 	check(s.walkWith(engine.Preview, s.manifest(sensitive), true), model.WouldRun, "would be changed: policies/a.policy written")

@@ -3,6 +3,7 @@ package provision
 import (
 	"bytes"
 	"crypto/x509"
+	"errors"
 	"fmt"
 	"path/filepath"
 	"slices"
@@ -65,8 +66,9 @@ func (s *server) checkAuthorityExpiry(applied *contract.Reply) (notes, warnings 
 	return []string{"the CA of the server's certificate expires on " + formatExpiry(expiry) + ": the server then cannot connect" + advice}, nil
 }
 
-// guardAuthority checks the changes of a reply with credentials. It returns an error if all of a new ca has expired. It
-// sets change.distrust if the changes replace a working certificate or CA by one that may not work.
+// guardAuthority checks the changes of a reply with credentials. It returns an error if all of a new ca has expired, or if
+// a working certificate would give way to a certificate that ca does not trust. It sets change.isDistrusted if the server
+// moves to another CA.
 func (s *server) guardAuthority(r *contract.Reply, changes []change) error {
 	findReplaced := func(name string) int {
 		return slices.IndexFunc(changes, func(c change) bool { return c.replace && c.path == filepath.Join(s.sslDir(r), name) })
@@ -83,62 +85,42 @@ func (s *server) guardAuthority(r *contract.Reply, changes []change) error {
 	if !replacesCA && findReplaced(certificateFile) < 0 {
 		return nil
 	}
-	found := s.findDistrust(r, replacesCA)
+	installed, _, _ := s.readIfThere(filepath.Join(s.sslDir(r), certificateFile)) // the comparison has reported an unreadable file
+	previous, _, _ := s.readIfThere(filepath.Join(s.sslDir(r), caFile))
+	if !s.isTrusted(installed, previous+"\n"+r.CA) { // nothing works that the reply could break
+		return nil
+	}
+	if !s.isTrusted(r.Certificate, r.CA) {
+		return errors.New("refusing to replace working credentials: the reply's ca does not trust the reply's certificate; " +
+			"let the helper sign with that ca, and return the whole chain in ca")
+	}
 	for _, name := range []string{caFile, certificateFile, keyFile} { // a restored certificate needs its key
 		if at := findReplaced(name); at >= 0 && changes[at].have.Kind != disk.Missing {
-			changes[at].distrust = found
+			changes[at].isDistrusted = !s.isTrusted(installed, r.CA)
 		}
 	}
 	return nil
 }
 
-// distrust says which certificate a reply's ca does not trust. The installed credentials then get a backup.
-type distrust int
-
-const (
-	noDistrust distrust = iota
-	distrustsInstalled
-	distrustsReturned // although it trusts the installed certificate
-)
-
-// findDistrust compares the reply's ca with both certificates. It returns noDistrust if the installed credentials have
-// expired, because a backup would not bring the server back.
-func (s *server) findDistrust(r *contract.Reply, replacesCA bool) distrust {
+// isTrusted reports whether a certificate has not expired, and chains to a part of ca that has not expired.
+func (s *server) isTrusted(certificate, ca string) bool {
+	chain, _ := contract.ParseCertificates(certificate)
 	now := s.w.Now()
-	isTrusted := func(certificate string) bool { return findAuthorityExpiry(certificate, r.CA).After(now) }
-	installed, _, _ := s.readIfThere(filepath.Join(s.sslDir(r), certificateFile)) // the comparison has reported an unreadable file
-	chain, _ := contract.ParseCertificates(installed)
-	switch {
-	case len(chain) == 0 || now.After(chain[0].NotAfter):
-		return noDistrust
-	case isTrusted(installed) && !isTrusted(r.Certificate):
-		return distrustsReturned
-	case isTrusted(installed) || !replacesCA:
-		return noDistrust
-	}
-	previous, _, _ := s.readIfThere(filepath.Join(s.sslDir(r), caFile))
-	if expiry := findAuthorityExpiry(installed, previous); !expiry.IsZero() && now.After(expiry) {
-		return noDistrust
-	}
-	return distrustsInstalled
+	return len(chain) > 0 && chain[0].NotAfter.After(now) && findAuthorityExpiry(certificate, ca).After(now)
 }
 
-// noteDistrusted returns a note if changes replace credentials for which guardAuthority has set change.distrust.
+// noteDistrusted returns a note if changes replace credentials for which guardAuthority has set change.isDistrusted.
 func (s *server) noteDistrusted(changes []change, isPlan bool) []string {
 	var replaced, paths []string
-	format := "the reply's ca does not trust the installed certificate, and the reply replaces %s; %s; " +
-		"unless the brokers trust the new CA, give the helper the previous CA, and apply again"
 	for i := range changes {
-		if changes[i].distrust != noDistrust {
+		if changes[i].isDistrusted {
 			replaced, paths = append(replaced, s.name(changes[i].path)), append(paths, changes[i].path)
-		}
-		if changes[i].distrust == distrustsReturned {
-			format = "the reply's ca trusts the installed certificate but not the new certificate, and the reply replaces %s; %s; " +
-				"unless the brokers trust the new certificate, let the helper sign with that ca, and apply again"
 		}
 	}
 	if replaced == nil {
 		return nil
 	}
-	return []string{fmt.Sprintf(format, strings.Join(replaced, ", "), s.describeBackup(paths, isPlan))}
+	return []string{fmt.Sprintf("the reply's ca does not trust the installed certificate, and the reply replaces %s; %s; "+
+		"unless the brokers trust the new CA, give the helper the previous CA, and apply again",
+		strings.Join(replaced, ", "), s.describeBackup(paths, isPlan))}
 }

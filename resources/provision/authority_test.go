@@ -7,6 +7,7 @@ import (
 	"encoding/pem"
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -63,8 +64,8 @@ func joinCAs(first, second signing) signing {
 func TestExpiryOfTheCA(t *testing.T) {
 	s, ca, other := newSite(t), newSigning(t), newSigning(t)
 	later, soon, expired := s.reissue(ca, ca, 31*day), s.reissue(ca, ca, 29*day), s.reissue(ca, ca, -day)
-	deferring := ca
-	deferring.Defer = true
+	deferring, expiredDeferring := ca, expired
+	deferring.Defer, expiredDeferring.Defer = true, true
 	for name, row := range map[string]struct {
 		installed, returned    signing
 		note, warning, failure string
@@ -73,7 +74,8 @@ func TestExpiryOfTheCA(t *testing.T) {
 		"in 29 days":                   {soon, soon, "expires on", "", ""},
 		"a new ca that expires soon":   {ca, soon, "expires on", "", ""},
 		"while the helper defers":      {soon, deferring, "expires on", "", ""},
-		"yesterday":                    {expired, expired, "", "expired on", ""},
+		"yesterday":                    {expired, expired, "", "", "the CA of the server's certificate expired on"},
+		"yesterday, while it defers":   {expired, expiredDeferring, "", "expired on", ""},
 		"the run that renews it":       {expired, ca, "", "", ""},
 		"beside its renewal":           {ca, joinCAs(soon, ca), "", "", ""},
 		"beside an unused, expired CA": {other, joinCAs(other, expired), "", "", ""},
@@ -136,9 +138,8 @@ func TestReplacingAnExpiredCAGetsNoNote(t *testing.T) {
 
 func TestWhatIsBackedUpAndReportedUnderQuiet(t *testing.T) {
 	ca, other := newSigning(t), newSigning(t)
-	lapsed, withoutPolicies, withKey := ca, ca, other
+	lapsed, withKey := ca, other
 	lapsed.Age = lapsed.Validity + day
-	withoutPolicies.Reply = map[string]any{"action_policies": map[string]string{}}
 	s := newSite(t)
 	s.enroll(other)
 	withKey.Reply = map[string]any{"key": s.read("etc/ssl/private.pem"), "certificate": s.read("etc/ssl/certificate.pem")}
@@ -150,17 +151,14 @@ func TestWhatIsBackedUpAndReportedUnderQuiet(t *testing.T) {
 	}{
 		"another CA":                  {ca, other, "does not trust the installed certificate", "ssl/ca.pem ssl/certificate.pem"},
 		"another CA and key":          {ca, withKey, "does not trust", "ssl/ca.pem ssl/certificate.pem ssl/private.pem"},
-		"another signer":              {ca, mixedUp, "but not the new certificate", "ssl/certificate.pem"},
 		"another signer after expiry": {lapsed, mixedUp, "", ""},
 		"both CAs":                    {ca, joinCAs(other, ca), "", ""},
 		"a renewed CA":                {ca, s.reissue(ca, ca, 99*day), "", ""},
 		"an expired certificate":      {lapsed, other, "", ""},
-		"a policy written by hand":    {ca, withoutPolicies, "no record of writing", "policies/a.policy"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := newSite(t)
 			s.enroll(row.installed)
-			s.write("etc/policies/a.policy", "by hand")
 			s.signs(row.returned)
 			previous := map[string]string{}
 			for file := range strings.FieldsSeq(row.kept) {
@@ -186,18 +184,37 @@ func TestWhatIsBackedUpAndReportedUnderQuiet(t *testing.T) {
 	}
 }
 
+func TestUntrustedCertificateDoesNotReplaceAWorkingOne(t *testing.T) {
+	ca := newSigning(t)
+	for name, returnedCA := range map[string]string{"the installed ca": ca.CACert, "a third ca": newSigning(t).CACert} {
+		t.Run(name, func(t *testing.T) {
+			s, mixedUp := newSite(t), newSigning(t)
+			mixedUp.Reply = map[string]any{"ca": returnedCA}
+			s.enroll(ca)
+			s.signs(mixedUp)
+			before := s.read("etc/ssl/certificate.pem") + s.read("etc/ssl/ca.pem")
+			for _, o := range []*model.Result{s.planWithHelper(withPKI), s.apply(withPKI)} {
+				s.want(o, model.Failed, "refusing to replace working credentials…")
+			}
+			if s.read("etc/ssl/certificate.pem")+s.read("etc/ssl/ca.pem") != before {
+				t.Error("the credentials were replaced")
+			}
+		})
+	}
+}
+
 func TestReplyWithoutACertificate(t *testing.T) {
 	ca := newSigning(t)
 	for name, row := range map[string]struct {
-		age       time.Duration // of a certificate for 300 days
-		missing   string
-		wantAlert string
+		age            time.Duration // of a certificate for 300 days
+		missing        string
+		alert, failure string
 	}{
-		"a current certificate": {199 * day, "", ""},
-		"a due certificate":     {201 * day, "", "the installed certificate expires on"},
-		"an expired one":        {301 * day, "", "the installed certificate expired on"},
-		"none":                  {0, "certificate.pem", "none is installed"},
-		"a new key":             {0, "private.pem", "is for another key"},
+		"a current certificate": {199 * day, "", "", ""},
+		"a due certificate":     {201 * day, "", "the installed certificate expires on", ""},
+		"an expired one":        {301 * day, "", "", "the installed certificate expired on"},
+		"none":                  {0, "certificate.pem", "", "none is installed"},
+		"a new key":             {0, "private.pem", "", "is for another key"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s, aged := newSite(t), ca
@@ -207,11 +224,24 @@ func TestReplyWithoutACertificate(t *testing.T) {
 				s.must(os.Remove(s.path("etc/ssl/" + row.missing)))
 			}
 			s.answers(minimal(""))
-			for _, o := range []*model.Result{s.walkWith(engine.Preview, s.manifest(withPKI), true), s.apply(withPKI)} {
-				s.wantOnly(o.Notes, row.wantAlert)
-				s.wantOnly(o.Alerts, row.wantAlert)
+			for _, o := range []*model.Result{s.planWithHelper(withPKI), s.apply(withPKI), s.apply(withPKI)} {
+				s.wantOnly(o.Notes, row.alert)
+				s.wantOnly(o.Alerts, row.alert)
 				s.wantOnly(o.Warnings, "")
+				if (o.Status == model.Failed) != (row.failure != "") || !strings.Contains(o.Reason, row.failure) {
+					t.Errorf("%s: %s", o.Status, o.Reason)
+				}
 			}
 		})
 	}
+}
+
+func TestKeyWithoutACertificateFails(t *testing.T) {
+	s := newSite(t)
+	s.enroll(newSigning(t))
+	s.answers(minimal(`, "key": ` + strconv.Quote(s.read("etc/ssl/private.pem"))))
+	s.want(s.apply(""), model.Changed, "…")
+	s.must(os.Remove(s.path("etc/ssl/certificate.pem")))
+	s.want(s.apply(""), model.Failed, "the helper returns no certificate, and none is installed: the server cannot start; "+
+		"let the helper return certificate and ca with the key")
 }

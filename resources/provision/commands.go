@@ -11,16 +11,16 @@ import (
 // stateShutdown is the last state of a server that the helper had shut down.
 const stateShutdown = "shutdown"
 
-// stateShutdownPending replaces stateShutdown while the resource has no on_shutdown, so that the
-// command runs once it is added.
-const stateShutdownPending = "shutdown pending"
+// explainIdleShutdown returns the error for a requested shutdown if the resource has no `on_shutdown`.
+func explainIdleShutdown(reason string) error {
+	return fmt.Errorf("the helper requests a shutdown (%s), but nothing stops the server; "+
+		"set on_shutdown to a command such as systemctl disable --now choria-server", reason)
+}
 
 // shutdown runs on_shutdown, unless the previous answer of the helper was shutdown too.
 func (s *server) shutdown(ctx context.Context, stage model.Stage, a *answer, effect *model.Effect) error {
 	if len(s.onShutdown) == 0 {
-		effect.Ended, effect.LastState, effect.Reason = model.Shutdown, stateShutdownPending, a.mask.Redact(a.verdict.Reason)
-		effect.Notes = append(effect.Notes, noteWithoutShutdown)
-		return nil
+		return explainIdleShutdown(a.mask.Redact(a.verdict.Reason))
 	}
 	if stage.LastState != stateShutdown {
 		if err := s.command(ctx, stage, "on_shutdown", s.onShutdown, nil, effect); err != nil {

@@ -26,38 +26,11 @@ func (s *site) expectText(got, want string) {
 	}
 }
 
-func TestNoteOnPoliciesThatAReplyLeavesInForce(t *testing.T) {
-	for _, row := range []struct {
-		name, reply string
-		mode        os.FileMode // of a.policy
-		want        string
-	}{
-		{
-			"a policy that settle has written", "", 0o400,
-			`the reply has no action_policies, so these policies stay in force: policies/a.policy; to remove them, let the helper return "action_policies": {}`,
-		},
-		{"not a policy that is managed by hand", "", 0o644, ""},
-		{"not if the reply has the key", `, "action_policies": {"a.policy": "A"}`, 0o400, ""},
-	} {
-		t.Run(row.name, func(t *testing.T) {
-			s := newSite(t)
-			s.answers(minimal(row.reply))
-			s.write("etc/policies/README", "")
-			if err := os.Chmod(s.write("etc/policies/a.policy", "A"), row.mode); err != nil {
-				t.Fatal(err)
-			}
-			s.expectText(strings.Join(s.planWithHelper("").Notes, "\n"), row.want)
-		})
-	}
-}
-
-func TestShutdownReplyGetsANoteUntilOnShutdownIsDeclared(t *testing.T) {
+func TestShutdownReplyFailsUntilOnShutdownIsDeclared(t *testing.T) {
 	s := newSite(t)
 	s.answers(fixture(t, "06-shutdown"))
 	for _, o := range []*model.Result{s.planWithHelper(""), s.apply("")} {
-		if len(o.Notes) != 1 || !strings.Contains(o.Notes[0], "nothing stops the server") {
-			t.Errorf("%s: notes %q", o.Status, o.Notes)
-		}
+		s.want(o, model.Failed, "the helper requests a shutdown (node1.example.net was decommissioned), but nothing stops the server…")
 	}
 	s.want(s.apply("on_shutdown: cp reply.json stopped"), model.Shutdown, "…")
 	if _, err := os.Stat(s.path("stopped")); err != nil {

@@ -40,8 +40,11 @@ type answer struct {
 
 	token   string // for server.jwt; see chooseToken
 	notes   []string
-	written []string        // see listWritten
 	applied *contract.Reply // the reply, once its changes are accepted
+
+	record      map[string]bool // see readRecord
+	written     []string        // the digests for the new record
+	needsRecord bool            // even an empty record has to be saved, because it shows that the present policies are foreign
 
 	measures model.Measures // from the controller; nil if the helper ran here
 }

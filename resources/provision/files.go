@@ -22,8 +22,8 @@ type change struct {
 	replace  bool // the content differs, or the whole entry
 	uid, gid *uint32
 
-	isForeign bool     // of a recorded target: settle has no record of writing the present file
-	distrust  distrust // why the present file, which belongs to valid credentials, gets a backup
+	isForeign    bool // of a recorded target: settle has no record of writing the present file
+	isDistrusted bool // the present file belongs to valid credentials that the reply's ca does not trust
 }
 
 // compare returns a change for each target that differs, in the order of the targets.

@@ -28,7 +28,7 @@ var properties = []model.Property{
 	{Name: "inventory_command", Kind: model.CommandLine, Default: "facts of this machine, gathered once per run", Meaning: "a command that prints the inventory as JSON", Example: "facter --json"},
 	{Name: "version", Kind: model.Line, Meaning: "version of the running server, for the inventory and for upgrades", Example: "0.30.0"},
 	{Name: "version_command", Kind: model.CommandLine, Meaning: "a command that prints the version of the server", Example: "choria --version"},
-	{Name: "on_shutdown", Kind: model.CommandLine, Meaning: "command to run when the helper answers shutdown; it runs once, until the helper answers something else", Example: "systemctl disable --now choria-server"},
+	{Name: "on_shutdown", Kind: model.CommandLine, Meaning: "command to run when the helper answers shutdown; it runs once, until the helper answers something else. Without it, that answer fails the resource", Example: "systemctl disable --now choria-server"},
 	{Name: "on_upgrade", Kind: model.CommandLine, Meaning: "command to run when the helper requests another version, which is in SETTLE_UPGRADE_VERSION; afterwards version_command must print that version", Example: "/usr/local/sbin/upgrade-choria"},
 	{Name: "upgrade_optional", Kind: model.Bool, Default: "false", Meaning: "treat a failed upgrade as a warning, and apply the rest of the reply", Example: "true"},
 	{Name: "pause_file", Kind: model.Line, Path: true, Meaning: "while this file exists, the resource fails without calling the helper", Example: "/etc/settle/paused"},

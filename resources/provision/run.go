@@ -60,7 +60,9 @@ func (s *server) foresee(ctx context.Context, d model.Decision) (model.Decision,
 	if err == nil {
 		d, err = s.describeAnswer(d, a)
 	}
-	s.noteAuthority(&d, a.applied)
+	if err == nil || a.applied == nil { // otherwise checkStart has reported an expired CA
+		s.noteAuthority(&d, a.applied)
+	}
 	return d, err
 }
 
@@ -72,10 +74,10 @@ func (s *server) describeAnswer(d model.Decision, a *answer) (model.Decision, er
 		d.Reason = "would be deferred: " + reason
 		return d, nil
 	case contract.Shutdown:
-		d.Reason = "would be shut down: " + reason
 		if len(s.onShutdown) == 0 {
-			d.Notes = append(d.Notes, noteWithoutShutdown)
+			return d, explainIdleShutdown(reason)
 		}
+		d.Reason = "would be shut down: " + reason
 		return d, nil
 	case contract.Upgrade:
 		d.Reason = "would be upgraded to " + a.reply.Upgrade
@@ -83,6 +85,9 @@ func (s *server) describeAnswer(d model.Decision, a *answer) (model.Decision, er
 	}
 	changes, err := s.changes(a)
 	if err != nil {
+		return d, err
+	}
+	if err := s.checkStart(a); err != nil {
 		return d, err
 	}
 	notes, alerts := s.noteReply(a, changes, true)
@@ -102,6 +107,7 @@ func (s *server) describeAnswer(d model.Decision, a *answer) (model.Decision, er
 
 // changes compares the files of the reply with this machine.
 func (s *server) changes(a *answer) ([]change, error) {
+	a.record = s.readRecord()
 	targets, err := s.targets(a)
 	if err != nil {
 		return nil, err
@@ -110,13 +116,25 @@ func (s *server) changes(a *answer) ([]change, error) {
 	if err != nil {
 		return nil, err
 	}
-	s.markForeign(changes)
-	a.written = listWritten(targets, changes)
+	markForeign(changes, a.record)
+	a.written = append(a.written, listWritten(targets, changes)...)
 	if err := cmp.Or(s.refuseForeignKey(changes), s.guardAuthority(a.reply, changes)); err != nil {
 		return nil, err
 	}
 	a.applied = a.reply
 	return changes, nil
+}
+
+// checkStart returns an error if the server cannot start or connect with the files of a reply. The resource then fails, so
+// that no subscriber restarts the server.
+func (s *server) checkStart(a *answer) error {
+	if err := s.checkCertificate(a); err != nil {
+		return err
+	}
+	if _, expired := s.checkAuthorityExpiry(a.reply); expired != nil {
+		return errors.New(expired[0])
+	}
+	return nil
 }
 
 // Run asks the helper and carries out its answer.
@@ -133,6 +151,9 @@ func (s *server) Run(ctx context.Context, stage model.Stage) (model.Effect, erro
 	if err != nil {
 		effect.Output = a.mask.Redact(a.exit.Output) + effect.Output
 		effect.Truncated = effect.Truncated || a.exit.Truncated
+	}
+	if err != nil && a.applied != nil { // checkStart has reported an expired CA
+		return effect, err
 	}
 	notes, warnings := s.checkAuthorityExpiry(a.applied)
 	effect.Notes, effect.Warnings = append(effect.Notes, notes...), append(effect.Warnings, warnings...)
@@ -184,7 +205,7 @@ func (s *server) follow(ctx context.Context, stage model.Stage, a *answer, effec
 	if len(changes) == 0 {
 		effect.Unchanged, effect.Reason = true, "as the helper says"
 		s.confirm()
-		return nil
+		return s.checkStart(a)
 	}
 	effect.Diff = s.renderDiff(changes, a.mask)
 	var written []string
@@ -207,7 +228,7 @@ func (s *server) follow(ctx context.Context, stage model.Stage, a *answer, effec
 	}
 	effect.Reason = strings.Join(written, ", ")
 	s.confirm()
-	return nil
+	return cmp.Or(s.forgetRemoved(a, changes), s.checkStart(a))
 }
 
 // describeChange returns the words for one change. New directories are not mentioned.

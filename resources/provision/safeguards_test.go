@@ -6,7 +6,6 @@ import (
 	"encoding/pem"
 	"fmt"
 	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -14,7 +13,6 @@ import (
 	lib "github.com/choria-io/tokens"
 
 	"github.com/settle-cm/settle/model"
-	"github.com/settle-cm/settle/providers/journal"
 )
 
 const day = 24 * time.Hour
@@ -64,19 +62,6 @@ func TestKeyOutsideTheDeclaredSSLDir(t *testing.T) {
 	s.must(os.RemoveAll(s.path("state"))) // settle 0.8 kept no record
 	s.answersWithKey(identity)
 	s.want(s.apply("ssldir: own"), model.Changed, "…")
-}
-
-func TestOnlyAForeignPolicyGetsABackup(t *testing.T) {
-	s := newSite(t)
-	s.answers(minimal(`, "action_policies": {"own.policy": "policy default deny"}`))
-	s.apply("")
-	s.must(os.Chmod(s.write("etc/policies/foreign.policy", "by hand"), 0o400))
-	s.answers(minimal(`, "action_policies": {}`))
-	s.wantNote(s.apply(""), "no record of writing: policies/foreign.policy;", true)
-	kept, _ := filepath.Glob(filepath.Join(journal.BackupDir(s.path("state"), "r"), s.path("etc/policies/*")))
-	if len(kept) != 1 || filepath.Base(kept[0]) != "foreign.policy" {
-		t.Errorf("the backup has %q", kept)
-	}
 }
 
 // writeSigner writes signer.seed, and the token with which the issuer lets that key sign.
@@ -141,13 +126,6 @@ func TestNoteOnTheFactsOfTheToken(t *testing.T) {
 	s.write("provisioning.jwt", token)
 	s.wantNote(s.apply(ed25519+"\n# no inventory"), `"/etc/facts.json"`, true)
 	s.wantNote(s.apply(ed25519), "inventory_file", false)
-}
-
-func TestNoteOnPoliciesAwayFromTheConfiguration(t *testing.T) {
-	s := newSite(t)
-	s.answers(fixture(t, "08-policies"))
-	s.wantNote(s.apply("config_file: other/server.conf"), "beside config_file", true)
-	s.wantNote(s.apply("config_file: etc/other.conf"), "beside config_file", false)
 }
 
 func TestVersionOnStandardError(t *testing.T) {

@@ -45,37 +45,16 @@ func TestConfigurationElsewhere(t *testing.T) {
 
 func TestDiffShowsTheLinesOfARemovedPolicy(t *testing.T) {
 	s := newSite(t)
+	s.answers(minimal(`, "action_policies": {"old.policy": "policy default deny\ntoken = hunter2\n"}`))
+	s.apply("")
 	s.answers(minimal(`, "action_policies": {}`))
-	path := s.write("etc/policies/old.policy", "policy default deny\ntoken = hunter2\n")
-	s.write("etc/policies/huge.policy", strings.Repeat("x", model.MaxReply+1)) // too large to be read
-	want := "--- " + path + "\n+++ /dev/null\n@@ -1,2 +0,0 @@\n-policy default deny\n-token = ***\n"
+	want := "--- " + s.path("etc/policies/old.policy") + "\n+++ /dev/null\n@@ -1,2 +0,0 @@\n-policy default deny\n-token = ***\n"
 	plan := s.walkWith(engine.Preview, s.manifest(""), true)
 	apply := s.apply("")
 	if !strings.Contains(plan.Diff, want) || !strings.Contains(apply.Diff, want) {
 		t.Errorf("the plan shows\n%s\nand the apply\n%s\nwant\n%s", plan.Diff, apply.Diff, want)
 	}
-	s.want(apply, model.Changed, "policies/huge.policy removed, policies/old.policy removed, server.conf written")
-}
-
-func TestPoliciesArePruned(t *testing.T) {
-	s := newSite(t)
-	s.answers(minimal(`, "action_policies": {"a.policy": "A"}, "opa_policies": {"a.rego": "R"}`))
-	s.apply("")
-	for _, name := range []string{"policies/old.policy", "policies/notes.txt", "policies/old.rego", "policies/rego/old.rego", "policies/rego/old.policy"} {
-		s.write("etc/"+name, "x")
-	}
-	s.want(s.apply(""), model.Changed, "policies/old.policy removed, policies/rego/old.rego removed")
-
-	s.write("etc/policies/old.policy", "x")
-	s.answers(minimal(``))
-	s.want(s.apply(""), model.Stable, "as the helper says")
-	s.answers(minimal(`, "action_policies": null`))
-	s.want(s.apply(""), model.Stable, "as the helper says")
-	s.answers(minimal(`, "action_policies": {}`))
-	s.want(s.apply(""), model.Changed, "policies/a.policy removed, policies/old.policy removed")
-	if got := s.read("etc/policies/rego/a.rego"); got != "R" {
-		t.Errorf("a policy of the other kind became %q", got)
-	}
+	s.want(apply, model.Changed, "policies/old.policy removed")
 }
 
 func TestUpgrades(t *testing.T) {
@@ -160,8 +139,8 @@ func TestDebts(t *testing.T) {
 		t.Errorf("owed: %v", s.memory.Owed)
 	}
 	s.answers(fixture(t, "08-policies"))
-	// The configuration cannot be written, because a policy has taken the place of its directory by then.
-	s.want(s.walk(engine.Apply, s.manifest("config_file: etc/policies/rpcutil.policy/server.conf")+subscriber), model.Failed, "…")
+	// The configuration cannot be written, because the directory of the policies has taken its place by then.
+	s.want(s.walk(engine.Apply, s.manifest("config_file: etc/policies")+subscriber), model.Failed, "…")
 	if len(s.memory.Owed) != 1 {
 		t.Errorf("owed: %v", s.memory.Owed)
 	}

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -34,12 +33,8 @@ func (s *server) targets(a *answer) ([]target, error) {
 		list = append(list, tokens...)
 	}
 	list = append(list, s.credentialTargets(r, m)...)
-	policies, err := s.policyTargets(s.actionPolicies(), ".policy", r.ActionPolicies)
+	policies, err := s.policyTargets(a)
 	if err != nil {
-		return nil, err
-	}
-	list = append(list, policies...)
-	if policies, err = s.policyTargets(s.opaPolicies(), ".rego", r.OPAPolicies); err != nil {
 		return nil, err
 	}
 	list = append(list, policies...)
@@ -244,39 +239,5 @@ func names(c *x509.Certificate) []string {
 		list = append(list, u.String())
 	}
 	slices.Sort(list)
-	return list
-}
-
-// policyTargets lists the policies of one kind. Present files that are not in the reply
-// are removed. A reply without that map leaves all of them alone.
-func (s *server) policyTargets(dir, suffix string, policies map[string]string) ([]target, error) {
-	if policies == nil {
-		return nil, nil
-	}
-	list := s.policyFiles(dir, policies)
-	there, err := os.ReadDir(dir)
-	if err != nil && !errors.Is(err, os.ErrNotExist) {
-		return nil, fmt.Errorf("read the policies: %w", err)
-	}
-	for _, f := range there {
-		if _, ok := policies[f.Name()]; !ok && !f.IsDir() && strings.HasSuffix(f.Name(), suffix) {
-			list = append(list, target{path: filepath.Join(dir, f.Name()), gone: true, isRecorded: true})
-		}
-	}
-	return list, nil
-}
-
-// policyFiles lists the directories and files of policies, without removals.
-func (s *server) policyFiles(dir string, policies map[string]string) []target {
-	if len(policies) == 0 {
-		return nil
-	}
-	list := []target{{path: s.actionPolicies(), mode: 0o700, dir: true, isPrivate: true}}
-	if dir != s.actionPolicies() {
-		list = append(list, target{path: dir, mode: 0o700, dir: true, isPrivate: true})
-	}
-	for _, name := range slices.Sorted(maps.Keys(policies)) {
-		list = append(list, target{path: filepath.Join(dir, name), mode: policyMode, text: policies[name], isRecorded: true})
-	}
 	return list
 }

@@ -37,7 +37,7 @@ func TestTry(t *testing.T) {
 		{"captured/pki", "02-pki", false, "refuse", ""},
 		{"captured/jwt_ed25519", "03-ed25519-claims", false, "apply", "/etc/choria/jwted/etc/server.jwt /etc/choria/jwted/etc/server.conf"},
 		{"jwt", "03-ed25519-claims", false, "apply", "/etc/choria/server.conf"},
-		{"none", "09-upgrade", false, "apply", "/etc/choria/server.conf"},
+		{"none", "09-upgrade", false, "refuse", ""},
 		{"none", "09-upgrade", true, "upgrade", ""},
 		{"none", "05-defer", false, "defer", ""},
 		{"none", "06-shutdown", false, "shutdown", ""},

@@ -24,25 +24,32 @@ func (s *server) recordPath() string {
 	return filepath.Join(journal.Store{Dir: s.w.StateDir}.Locate(journal.Provisions), digestFile(s.config, "")+".written")
 }
 
-// readRecord returns the recorded digests. Without a readable record, it returns none.
-func (s *server) readRecord() []string {
+// readRecord returns the recorded digests, or nil without a readable record.
+func (s *server) readRecord() map[string]bool {
 	if s.w.StateDir == "" {
 		return nil
 	}
-	text, _, _ := s.readIfThere(s.recordPath())
-	return strings.Fields(text)
+	text, isThere, _ := s.readIfThere(s.recordPath())
+	if !isThere {
+		return nil
+	}
+	record := map[string]bool{}
+	for digest := range strings.FieldsSeq(text) {
+		record[digest] = true
+	}
+	return record
 }
 
 // markForeign sets change.isForeign.
-func (s *server) markForeign(changes []change) {
+func markForeign(changes []change, record map[string]bool) {
 	for i := range changes {
 		if c := &changes[i]; c.isRecorded && c.have.Kind != disk.Missing {
-			c.isForeign = !slices.Contains(s.readRecord(), digestFile(c.path, c.before))
+			c.isForeign = !record[digestFile(c.path, c.before)]
 		}
 	}
 }
 
-// listWritten returns the new record. It includes settle's own files that changes replace, because the run may be killed
+// listWritten returns the digests of a reply's files. It includes settle's own files that changes replace, because the run may be killed
 // before it replaces them.
 func listWritten(targets []target, changes []change) (digests []string) {
 	for _, t := range targets {
@@ -58,26 +65,50 @@ func listWritten(targets []target, changes []change) (digests []string) {
 	return digests
 }
 
-// prepareChanges backs up the foreign policies that changes remove, and the distrusted credentials that they replace. It
-// saves the record if it lacks a file.
+// prepareChanges saves the backups for changes, and the record if it lacks a file.
 func (s *server) prepareChanges(a *answer, changes []change) error {
 	for i := range changes {
-		c := &changes[i]
-		needsBackup := c.distrust != noDistrust || c.gone && c.isForeign
-		if needsBackup && s.w.BackupDir != "" {
+		if c := &changes[i]; c.needsBackup() && s.w.BackupDir != "" {
 			if err := s.w.Disk.Backup(c.path, s.w.BackupDir); err != nil {
 				return err
 			}
 		}
 	}
-	if s.w.StateDir == "" || len(a.written) == 0 {
+	lacksFile := slices.ContainsFunc(a.written, func(digest string) bool { return !a.record[digest] })
+	if lacksFile || a.record == nil && a.needsRecord {
+		return s.saveRecord(a.written)
+	}
+	return nil
+}
+
+// forgetRemoved deletes the policies that changes have removed from the record. If someone puts such a file back, it stays.
+func (s *server) forgetRemoved(a *answer, changes []change) error {
+	removed := map[string]bool{}
+	for i := range changes {
+		if c := &changes[i]; c.gone && c.isRecorded {
+			removed[digestFile(c.path, c.before)] = true
+		}
+	}
+	if len(removed) == 0 {
 		return nil
 	}
-	recorded := s.readRecord()
-	if !slices.ContainsFunc(a.written, func(digest string) bool { return !slices.Contains(recorded, digest) }) {
+	return s.saveRecord(slices.DeleteFunc(a.written, func(digest string) bool { return removed[digest] }))
+}
+
+func (s *server) saveRecord(digests []string) error {
+	if s.w.StateDir == "" {
 		return nil
 	}
-	return s.store(target{path: s.recordPath(), mode: 0o600, text: strings.Join(a.written, "\n")})
+	slices.Sort(digests)
+	return s.store(target{path: s.recordPath(), mode: 0o600, text: strings.Join(slices.Compact(digests), "\n")})
+}
+
+// needsBackup reports whether a change replaces distrusted credentials, or replaces or removes a policy that the record lacks.
+func (c *change) needsBackup() bool {
+	if isPolicy := c.isRecorded && !c.secret; isPolicy {
+		return c.isForeign && (c.gone || c.replace)
+	}
+	return c.isDistrusted
 }
 
 // store writes a file in the state directory.
@@ -107,11 +138,16 @@ func (s *server) refuseForeignKey(changes []change) error {
 	return nil
 }
 
+// hasWrittenConfiguration reports whether the installed configuration has settle's header.
+func (s *server) hasWrittenConfiguration() bool {
+	config, _, _ := s.readIfThere(s.config) // an unreadable file proves nothing
+	return strings.HasPrefix(config, header) || strings.HasPrefix(config, formerHeader)
+}
+
 // wasEnrolledIn recognizes this resource's key in dir without a record, as after settle 0.8 or with --no-state: settle has
 // written the configuration, and the certificate in dir is for the same server.
 func (s *server) wasEnrolledIn(dir string, changes []change) bool {
-	config, _, _ := s.readIfThere(s.config) // an unreadable file proves nothing
-	if !strings.HasPrefix(config, header) && !strings.HasPrefix(config, formerHeader) {
+	if !s.hasWrittenConfiguration() {
 		return false
 	}
 	path := filepath.Join(dir, certificateFile)
@@ -124,6 +160,7 @@ func (s *server) wasEnrolledIn(dir string, changes []change) bool {
 	if len(installed) == 0 || len(returned) == 0 {
 		return false
 	}
+	config, _, _ := s.readIfThere(s.config)
 	name := installed[0].Subject.CommonName
 	return name == returned[0].Subject.CommonName || strings.Contains(config, "\nidentity = "+name+"\n")
 }

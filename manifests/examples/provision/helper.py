@@ -37,7 +37,7 @@ def decide(request):
         "plugin.choria.middleware_hosts": BROKER,
         "plugin.choria.server.provision": "false",
     }
-    # settle removes each *.policy that is not in this map, also one written by hand. Without the key, all would stay.
+    # settle removes the policies of earlier replies that are not in this map. Without the key, they would stay.
     answer = {"configuration": configuration, "action_policies": {}}
     if facts.get("role") == "web":
         answer["action_policies"] = {"rpcutil.policy": "policy default deny\nallow\t*\tping\t*\t*\n"}

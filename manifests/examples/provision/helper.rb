@@ -40,7 +40,7 @@ def decide(request)
       "plugin.security.file.certificate" => "#{ssldir}/certificate.pem",
       "plugin.security.file.key" => "#{ssldir}/private.pem"
     },
-    # settle removes each *.policy that is not in this map, also one written by hand. Without the key, all would stay.
+    # settle removes the policies of earlier replies that are not in this map. Without the key, they would stay.
     "action_policies" => {}
   }
   if facts["role"] == "web"

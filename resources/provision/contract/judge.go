@@ -70,7 +70,11 @@ func (v *Verdict) Err() error {
 // feature uses, before anything is done.
 func Judge(r *Reply, s Situation) Verdict {
 	j := &judge{Reply: r, s: s}
-	j.Warnings = append(j.Warnings, r.unknown...)
+	for _, key := range r.unknown {
+		if key.Suggestion != "" { // the contract ignores unknown keys, but this key is probably misspelled
+			j.Warnings = append(j.Warnings, key)
+		}
+	}
 	switch {
 	case r.Defer:
 		return j.hold(Defer, "defer", "deferred")
@@ -151,8 +155,9 @@ func (j *judge) checkUpgrade() {
 	case v == "":
 	case strings.ContainsFunc(v, control):
 		j.refuse("$.upgrade", fmt.Sprintf("%q is not a version", v), "")
-	case !j.s.Features.Upgrades:
-		j.warn("$.upgrade", "is ignored: the feature upgrades is off", "add it to features")
+	case !j.s.Features.Upgrades && v != j.s.Version:
+		j.refuse("$.upgrade", fmt.Sprintf("nothing upgrades the server to %q: the feature upgrades is off", v),
+			"add it to features, with on_upgrade and version_command, or let the helper omit upgrade")
 	}
 }
 
