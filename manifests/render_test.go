@@ -39,7 +39,7 @@ func essenceOf(m *model.Manifest) essence {
 		about.Inputs = nil          // a validator that is written as ./check starts elsewhere, and a warning says so
 		about.Surroundings.Cwd = "" // it is rendered as an absolute path
 		e.About = append(e.About, about)
-		r.Footprint.Creates = nil
+		r.Footprint.Creates, r.Footprint.IsLoopItem, r.Footprint.LoopValue = nil, false, ""
 		r.Footprint.OmittedMatches, r.Footprint.OnRequestMatches = nil, nil // a rendered manifest has no patterns
 		r.Spec, r.Pos, r.Values, r.Objects, r.OffObjects, r.Settings = nil, model.Pos{}, nil, nil, nil, nil
 		r.Evaluated, r.Unevaluated = model.Digest{}, model.Digest{}

@@ -38,6 +38,17 @@ func (d *decoder) take(frame eval.Frame, item outline.Item, name string) {
 	}
 }
 
+// takeItem marks the name of an enabled item of a loop as taken. listTaken reads no `generates`, so it lacks the items for
+// files that do not exist yet.
+func (d *decoder) takeItem(f file, each *eval.Item, ref model.Ref) {
+	if d.taken == nil || each == nil {
+		return
+	}
+	if f.off == "" && !f.scope.IsClosed() {
+		d.taken[ref] = true
+	}
+}
+
 // readAlias evaluates a resource's `alias`. The result's Name is "" if there is none.
 func (d *decoder) readAlias(frame eval.Frame, item outline.Item) model.Ref {
 	alias := model.Ref{Type: item.Type.Name}

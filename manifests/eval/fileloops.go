@@ -20,9 +20,37 @@ const maxEvaluations = 20
 // FileLoops returns the loops that have called files() so far.
 func (e *Env) FileLoops() *fileloops.Set { return &e.matcher().loops }
 
+// DeclareOutput makes later calls of files() list the absolute path of a file that a command generates.
+func (e *Env) DeclareOutput(file string) { e.matcher().outputs = append(e.matcher().outputs, file) }
+
+// listPlanned returns the declared outputs below dir that are not among the existing files, and are not known to be
+// directories. Both lists are relative to dir.
+func (m *globMatcher) listPlanned(dir string, existing []string) []string {
+	var names []string
+	prefix := strings.TrimSuffix(dir, "/") + "/"
+	for _, output := range m.outputs {
+		if name, isBelow := strings.CutPrefix(output, prefix); isBelow {
+			names = append(names, name)
+		}
+	}
+	if names == nil {
+		return nil
+	}
+	isKnown := make(map[string]bool, len(existing))
+	for n, name := range slices.Concat(existing, names) {
+		isKnown[name] = isKnown[name] || n < len(existing)
+		for name = path.Dir(name); !isKnown[name]; name = path.Dir(name) {
+			isKnown[name] = true
+		}
+	}
+	slices.Sort(names)
+	return slices.DeleteFunc(slices.Compact(names), func(name string) bool { return isKnown[name] })
+}
+
 // addFileLoop records the `for_each` at n, whose expression x has called files() with patterns, and returned items.
 func (e *Env) addFileLoop(f Frame, n *yaml.Node, x *value.Expr, patterns []string, items any) {
 	m, evaluations := e.matcher(), 0
+	earlier := slices.Clip(m.outputs)
 	loop := model.FileLoop{Pos: f.File.Pos(n), Dir: f.Dir}
 	for _, pattern := range patterns {
 		base, _ := doublestar.SplitPattern(path.Clean(pattern))
@@ -39,10 +67,10 @@ func (e *Env) addFileLoop(f Frame, n *yaml.Node, x *value.Expr, patterns []strin
 		}
 		evaluations++
 		// The expression may filter the file out, or add it by name.
-		matched := m.Matched
-		m.assumed = file
+		matched, planned, outputs := m.Matched, m.planned, m.outputs
+		m.assumed, m.outputs = file, earlier
 		other, ok := e.compute(f, n, x, &Found{})
-		m.assumed, m.Matched = "", matched
+		m.assumed, m.Matched, m.planned, m.outputs = "", matched, planned, outputs
 		if !ok || countItems(other) <= countItems(items) {
 			return ""
 		}
@@ -76,7 +104,7 @@ func matchesPath(dir, pattern, file string) bool {
 func (m *globMatcher) hasMatched(file string) bool {
 	if m.isMatched == nil {
 		m.isMatched = make(map[string]bool, len(m.Matched))
-		for _, matched := range m.Matched {
+		for _, matched := range slices.Concat(m.Matched, m.planned) {
 			for ; !m.isMatched[matched]; matched = filepath.Dir(matched) {
 				m.isMatched[matched] = true
 			}

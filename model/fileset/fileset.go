@@ -49,6 +49,12 @@ func (p Pattern) Tree() (Pattern, bool) {
 	return Pattern{p.Base, path.Join(p.Rest, "**")}, true
 }
 
+// HasExtension reports whether p is a plain path with a file extension, such as main.o. The leading dot of a hidden name
+// such as .venv begins no extension.
+func (p Pattern) HasExtension() bool {
+	return p.Rest == "" && path.Ext(strings.TrimLeft(path.Base(p.Base), ".")) != ""
+}
+
 // cutBase returns name relative to p.Base, or false if name is outside.
 func (p Pattern) cutBase(name string) (string, bool) {
 	below, ok := strings.CutPrefix(name, strings.TrimSuffix(p.Base, "/"))

@@ -1,7 +1,6 @@
 package inputs
 
 import (
-	"fmt"
 	"io/fs"
 	"path"
 	"slices"
@@ -21,7 +20,7 @@ func (v *view) dropUnmatched(q *Query) {
 	if len(q.Except)+len(q.Outputs.Include)+len(q.WithHidden) == 0 {
 		return
 	}
-	key := fmt.Sprintf("%q %q", q.Dir, q.Patterns)
+	key := q.Dir + "\x00" + strings.Join(q.Patterns, "\x00")
 	m := v.matchers[key]
 	if m == nil {
 		m = newOutputMatcher(q, v.dirs)

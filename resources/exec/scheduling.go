@@ -12,6 +12,16 @@ var (
 This command also follows a failed opener, so it has to succeed if nothing is open. Both commands count as undo: skip.`,
 		Example: "exec#maintenance-on",
 	}
+	pruneProperty = model.Property{
+		Name: "prune", Kind: model.Bool,
+		Meaning: "for a loop over files(): true moves the outputs of a deleted source to the backup, and false keeps them",
+		More: `It covers the files under generates that still have their content from the last success. ` +
+			`true also holds for later loops over these outputs, unless they have prune: false.
+
+Without prune, settle refuses a run that would read such an output through a wildcard, a directory or a loop. ` +
+			`The key prune of the manifest has no effect on outputs.`,
+		Example: "true",
+	}
 	onRequestProperty = model.Property{
 		Name: "on_request", Kind: model.Bool, Default: "false", Meaning: "run only if settle task or --only names it, or another such command that requires it",
 		More: `Tags and role instances never select it. It cannot subscribe, and only other such commands can require it.

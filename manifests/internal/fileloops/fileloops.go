@@ -1,5 +1,5 @@
 // Package fileloops finds the commands on which a loop over files() depends. files() lists a directory while the manifest
-// loads, so the loop lacks a file that such a command creates.
+// loads, so the loop lacks a file that such a command creates, unless an earlier command names it under `generates`.
 //
 // The packages eval and decode record the loops in a [Set], and manifests then calls [Set.Resolve].
 package fileloops
@@ -12,6 +12,7 @@ import (
 
 	"github.com/settle-cm/settle/manifests/internal/patterns"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/fileset"
 	"github.com/settle-cm/settle/model/value"
 )
 
@@ -22,7 +23,6 @@ const maxLoops = 200
 type loop struct {
 	model.FileLoop
 
-	name       model.Pos   // the position that all resources of the loop have; zero for an include
 	references []model.Ref // under `require` and `subscribe`, with * for each value
 }
 
@@ -36,11 +36,12 @@ func (s *Set) Add(l model.FileLoop) {
 	}
 }
 
-// SetResource completes the latest loop, if its `for_each` is at pos. name is the position of the resource's name, ref
-// is FileLoop.Ref, and references are the resource's `require` and `subscribe`, which may be nil.
-func (s *Set) SetResource(pos, name model.Pos, ref model.Ref, references ...*yaml.Node) {
+// SetResource passes the latest loop to complete, if its `for_each` is at pos. references are the resource's `require` and
+// `subscribe`, which may be nil.
+func (s *Set) SetResource(pos model.Pos, complete func(*model.FileLoop), references ...*yaml.Node) {
 	if last := len(s.loops) - 1; last >= 0 && s.loops[last].Pos == pos {
-		s.loops[last].name, s.loops[last].Ref, s.loops[last].references = name, ref, parseReferences(references)
+		complete(&s.loops[last].FileLoop)
+		s.loops[last].references = parseReferences(references)
 	}
 }
 
@@ -57,7 +58,7 @@ func parseReferences(nodes []*yaml.Node) (refs []model.Ref) {
 	return refs
 }
 
-// Resolve returns the loops with their Item and Commands. The dependencies of the resources must be resolved.
+// Resolve returns the loops with their Item, Commands and Later. The dependencies of the resources must be resolved.
 func (s *Set) Resolve(resources []model.Resource) (loops []model.FileLoop) {
 	for _, l := range s.loops {
 		var dependencies []int
@@ -67,9 +68,23 @@ func (s *Set) Resolve(resources []model.Resource) (loops []model.FileLoop) {
 				l.Commands = append(l.Commands, r.ID())
 			}
 		}
+		l.Later = l.listLater(resources)
 		loops = append(loops, l.FileLoop)
 	}
 	return loops
+}
+
+// listLater returns model.FileLoop.Later. It compares only the commands in the file of the loop, whose lines give the order.
+func (l *loop) listLater(resources []model.Resource) (ids []string) {
+	isMatch := func(p fileset.Pattern) bool { return p.HasExtension() && l.Matches(p.Base) }
+	for n := range resources {
+		r := &resources[n]
+		isLater := r.Pos.File == l.NamePos.File && r.Pos.Line > l.NamePos.Line
+		if isLater && r.Footprint.Generates != nil && slices.ContainsFunc(r.Footprint.Generates.Include, isMatch) {
+			ids = append(ids, r.ID())
+		}
+	}
+	return ids
 }
 
 // listDependencies returns the id of a resource of the loop, and the indexes of the resources on which the loop depends, also
@@ -85,8 +100,8 @@ func (l *loop) listDependencies(resources []model.Resource) (item string, depend
 	isEmpty := true
 	for n := range resources {
 		r := &resources[n]
-		isEmpty = isEmpty && r.Pos != l.name
-		if r.Pos == l.name && r.Off == "" {
+		isEmpty = isEmpty && r.Pos != l.NamePos
+		if r.Pos == l.NamePos && r.Off == "" {
 			item = r.ID()
 			for _, e := range r.Upstream {
 				add(e.On)

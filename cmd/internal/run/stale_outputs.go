@@ -1,0 +1,160 @@
+package run
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+
+	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/mode"
+	"github.com/settle-cm/settle/cmd/internal/run/scope"
+	"github.com/settle-cm/settle/cmd/internal/run/stale"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/providers/files"
+	"github.com/settle-cm/settle/providers/inputs"
+	"github.com/settle-cm/settle/providers/journal"
+)
+
+// This file applies the property `prune` of loops over files() to the outputs that package stale finds.
+
+// hideStaleOutputs hides the outputs that the run will remove from files() and from `inputs`, and returns the resulting
+// manifest. It runs before the selection, so that a plan and its apply have the same resources. It takes no lock, so
+// admitStaleOutputs finds the files again.
+func (j *Request) hideStaleOutputs(ctx context.Context, l *scope.Project) *model.Manifest {
+	prunes := func(loop model.FileLoop) bool { return loop.Prune != nil && *loop.Prune }
+	if l.Refused != nil || !slices.ContainsFunc(l.Whole.FileLoops, prunes) {
+		return l.Whole
+	}
+	store, err := l.LocateState(j.StateDir)
+	if err != nil || j.NoState || l.Manifest.Identity == "" { // the run reports the error
+		return l.Whole
+	}
+	memory := &inputs.Memory{Load: store.ReadInputs, Dir: l.InputFiles.Dir}
+	hidden := map[string]bool{}
+	for l.Refused == nil {
+		needsReload := false
+		for _, path := range stale.ListPruned(stale.Find(ctx, l.Whole, memory, journal.Key(store.Dir)(false))) {
+			isListed := slices.ContainsFunc(l.Whole.FileLoops, func(loop model.FileLoop) bool { return loop.Matches(path) })
+			needsReload = needsReload || isListed && !hidden[path]
+			hidden[path] = true
+		}
+		if !needsReload {
+			break
+		}
+		l.ReloadWithout(ctx, hidden)
+	}
+	l.InputFiles.Hide(hidden)
+	return l.Whole
+}
+
+// findStale returns the former items of the loops that still have outputs.
+func (r *run) findStale(ctx context.Context) []stale.Command {
+	if r.l.Whole.Identity == "" || r.NoState || !stale.HasLoops(r.l.Whole) {
+		return nil
+	}
+	dir := r.l.Store.Dir
+	if r.state.isUnlocked {
+		dir = r.state.location.Dir
+	}
+	found := stale.Find(ctx, r.l.Whole, r.l.InputFiles, journal.Key(dir)(false))
+	return slices.DeleteFunc(found, func(c stale.Command) bool { return len(c.Outputs) == 0 })
+}
+
+// admitStaleOutputs refuses a run that would read a stale output which it does not remove, unless the loop has `prune: false`.
+func (r *run) admitStaleOutputs(ctx context.Context) *exit.Refusal {
+	if r.stale = r.findStale(ctx); len(r.stale) == 0 {
+		return nil
+	}
+	readers := stale.NewReaders(r.l.Manifest)
+	var loop *model.FileLoop
+	var ids, paths []string
+	for _, c := range r.stale {
+		if c.Prune != nil || loop != nil && loop != c.Loop {
+			continue
+		}
+		for _, path := range c.Outputs {
+			if id := readers.Find(path); id != "" {
+				loop, ids, paths = c.Loop, append(ids, id), append(paths, path)
+			}
+		}
+	}
+	if loop == nil {
+		return nil
+	}
+	message := r.scope.Redact(fmt.Sprintf("%s: %s would read the output of a source that has left this loop: %s",
+		loop.Pos, ids[0], joinNames(shortenPaths(r.l.Whole.Dir, paths))))
+	const advice = "beside for_each, write prune: true to move such outputs to the backup, or prune: false to keep them; or delete them yourself"
+	if r.Mode == mode.Plan {
+		r.state.warnOfRefusal(r.l, message, advice)
+		return nil
+	}
+	return exit.Refuse(exit.Invalid, "%s; %s", message, advice)
+}
+
+// pruneStaleOutputs moves the outputs to the backup, or names them in a plan. It begins with the last stage, because a kill
+// must not leave an output whose source is gone without the `prune` that it inherits through that source.
+func (r *run) pruneStaleOutputs(ctx context.Context) error {
+	paths := stale.ListPruned(r.stale)
+	if len(paths) == 0 || r.state.isUnlocked {
+		return nil
+	}
+	names := joinNames(nameFiles(r.l.Whole.Dir, slices.Sorted(slices.Values(paths))))
+	if r.Mode == mode.Plan {
+		r.scope.Alert("would move to the backup, because the source has left its loop: "+names, "")
+		return nil
+	}
+	if err := r.scope.PassGate(ctx); err != nil {
+		return err
+	}
+	for _, path := range paths {
+		if err := files.Backup(path, r.backupDir()); err != nil {
+			return err
+		}
+	}
+	for _, path := range slices.Backward(paths) {
+		if err := os.Remove(path); err != nil && !errors.Is(err, os.ErrNotExist) {
+			return fmt.Errorf("prune %s: %w", path, model.WithoutPath(err))
+		}
+	}
+	r.l.InputFiles.Hide(nil) // a command may write such a path again
+	r.scope.Alert("moved to the backup, because the source has left its loop: "+names, "")
+	return nil
+}
+
+// noteUndecidedOutputs names the stale outputs of loops without `prune` in the run that drops the last states of their
+// commands, unless a plan has warned of the refusal. It returns the ids of all former items.
+func (r *run) noteUndecidedOutputs() (isStale map[string]bool) {
+	isStale, isNew := map[string]bool{}, map[string]bool{}
+	for _, id := range r.state.removedCommands {
+		isNew[id] = true
+	}
+	var paths []string
+	for _, c := range r.stale {
+		if isStale[c.ID] = true; c.Prune == nil && isNew[c.ID] {
+			paths = append(paths, c.Outputs...)
+		}
+	}
+	if paths != nil && r.state.refusal == nil {
+		r.scope.Alert("left behind, because the source has left its loop: "+joinNames(nameFiles(r.l.Whole.Dir, paths)),
+			"beside for_each, write prune: true to move such outputs to the backup, or prune: false to keep them")
+	}
+	return isStale
+}
+
+// recordLoops stores the loop of each command. It returns the former items that a later run has to decide about or to remove.
+func (r *run) recordLoops(ctx context.Context) (pending []string) {
+	if r.state.locked == nil || !stale.HasLoops(r.l.Whole) {
+		return nil
+	}
+	stale.Record(r.l.Whole, r.l.InputFiles)
+	for _, c := range r.findStale(context.WithoutCancel(ctx)) { // an earlier step of a task may have deleted a source
+		if c.Prune == nil || *c.Prune {
+			pending = append(pending, c.ID)
+		} else {
+			r.l.InputFiles.SaveLoop(c.ID, "")
+		}
+	}
+	return pending
+}
