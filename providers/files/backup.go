@@ -29,24 +29,14 @@ func BackupAs(current, path, dir string) error {
 	defer p.close()
 	to := filepath.Join(dir, path)
 	index := describeAbove(path, dir)
-	if err := os.MkdirAll(filepath.Dir(to), 0o700); err != nil {
+	if err := makeDurablePlace(path, dir); err != nil {
 		return fmt.Errorf("back up %s: %w", path, err)
 	}
 	if err := errors.Join(p.backUp(base, dir, path, &index), appendIndex(dir, index.text)); err != nil {
 		return fmt.Errorf("back up %s: %w", path, err)
 	}
-	if err := syncAbove(to, dir); err != nil {
+	if err := syncDirectory(filepath.Dir(to)); err != nil {
 		return fmt.Errorf("back up %s: %w", path, err)
-	}
-	return nil
-}
-
-// syncAbove syncs the directories above a copy, up to the one that holds the backup dir.
-func syncAbove(to, dir string) error {
-	for at := filepath.Dir(to); len(at) >= len(filepath.Dir(dir)); at = filepath.Dir(at) {
-		if err := syncDirectory(at); err != nil {
-			return fmt.Errorf("sync directory %s: %w", at, err)
-		}
 	}
 	return nil
 }

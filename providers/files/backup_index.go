@@ -29,6 +29,7 @@ const (
 	ownPrefix   = ".settle-"            // prefix of settle's own files at the top of a backup
 
 	roleCopy  = "copy"
+	roleQuiet = "quiet" // a copy with Saved.IsQuiet
 	roleAbove = "above" // a parent directory of a copy, not itself backed up
 )
 
@@ -38,6 +39,7 @@ type Saved struct {
 	Kind    disk.Kind
 	Size    int64
 	IsAbove bool // only a parent directory of other entries, not itself backed up
+	IsQuiet bool // a copy that is unlikely to be needed, so that the run's report does not mention it
 	// Attributes is nil in a backup made by settle 0.2.
 	Attributes *Attributes
 }
@@ -48,6 +50,13 @@ type Attributes struct {
 	Modified       time.Time
 	Owner, Group   Holder // the accounts that had UID and GID
 	Label          string // SELinux label, or ""
+}
+
+// Version is a regular file as it was before another program replaced it.
+type Version struct {
+	Path    string // absolute
+	Content []byte
+	Info    fs.FileInfo // the result of os.Lstat
 }
 
 // ReadBackup returns the entries of the backup in dir. A directory comes before its entries.
@@ -121,7 +130,7 @@ func readIndex(dir string) (map[string]Saved, error) {
 		a.Modified, a.Label = time.Unix(0, modified), labels[path]
 		a.Owner, a.Group = findHolder(account{kindUser, a.UID}), findHolder(account{kindGroup, a.GID})
 		if first, ok := index[path]; !ok || first.IsAbove {
-			index[path] = Saved{IsAbove: role == roleAbove, Attributes: a}
+			index[path] = Saved{IsAbove: role == roleAbove, IsQuiet: role == roleQuiet, Attributes: a}
 		}
 	}
 	return index, lines.Err()

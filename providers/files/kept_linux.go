@@ -84,12 +84,11 @@ func MoveToBackup(path, dir string, names int) (done bool, err error) {
 	}
 	index := describeAbove(path, dir)
 	index.add(roleCopy, path, &st, readLabel(p.join(base)))
-	if err := os.MkdirAll(filepath.Dir(to), 0o700); err != nil {
+	if err := makeDurablePlace(path, dir); err != nil {
 		return false, fmt.Errorf("back up %s: %w", path, err)
 	}
 	// Sync the index and the backup's directories before moving the file, so that a crash cannot lose it.
-	unindexed := appendIndex(dir, index.text)
-	if err := errors.Join(unindexed, syncAbove(to, dir)); err != nil {
+	if err := appendIndex(dir, index.text); err != nil {
 		return false, fmt.Errorf("back up %s: %w", path, err)
 	}
 	if unix.Renameat(p.fd, base, unix.AT_FDCWD, to) != nil {

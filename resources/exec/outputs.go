@@ -19,9 +19,9 @@ import (
 var generatesProperty = model.Property{
 	Name: "generates", Kind: model.Lines,
 	Meaning: "files that the command writes, as paths and patterns: it also runs when they differ from its last success. It needs inputs",
-	More: `Patterns are written as under inputs, but they match hidden files too, and a directory stands for all files in it. settle compares names and contents, and stores no copies. Resources that read these files wait for the command.
+	More: `Patterns are written as under inputs, but they match hidden files too, and a directory stands for all files in it. settle compares names and contents. Resources that read these files wait for the command.
 
-The command fails if an item matches no file afterwards. If it runs only because outputs differ, and leaves one of these as it found it, settle moves that file aside and starts the command once more. The command then has to write the same file, or the file of its last success. A file that people edit belongs under creates.
+The command fails if an item matches no file afterwards. It also fails if it runs only because outputs differ, and leaves one of these untouched. Compiled code and empty files that were written since its last success get an old date first, so that make builds them again. Any other differing file of up to 1 MiB goes to the backup if the command replaces it. A file that people edit belongs under creates.
 
 If the outputs are the same before the command, after it and at its last success, it counts as unchanged, and refreshes no subscriber. It counts as a change if it leaves other execute bits or symlinks than at its last success, or if its previous attempt failed.`,
 	Example: `[dist, "!dist/cache"]`,
@@ -129,8 +129,8 @@ func splitState(state string) (inputs, outputs string) {
 }
 
 // compareOutputs returns why a command with unchanged inputs has to run, or "".
-func (i *inputs) compareOutputs(ctx context.Context, dir string, ask *model.Ask) (string, error) {
-	now, err := i.readOutputs(ctx, dir)
+func (c *command) compareOutputs(ctx context.Context, dir string, ask *model.Ask) (string, error) {
+	now, err := c.inputs.readOutputs(ctx, dir)
 	_, last := splitState(ask.LastState)
 	hasNames := now.Compared == last && len(now.Changes) > 0
 	switch {
@@ -146,5 +146,8 @@ func (i *inputs) compareOutputs(ctx context.Context, dir string, ask *model.Ask)
 		return "the command did not succeed in run " + ask.Unfinished, nil
 	}
 	updateStamps(&now, ask)
+	if ask.RemembersState && !ask.IsAside {
+		recordCheckout(&now, c.sumCheckout(dir))
+	}
 	return "", nil
 }

@@ -9,10 +9,10 @@ import (
 	"github.com/settle-cm/settle/providers/posix"
 )
 
-// describeBackup returns the backup of the run for the report, or nil if the run has none.
+// describeBackup returns the backup of the run for the report, or nil if the run has none worth a note.
 func (r *run) describeBackup() *model.Backup {
 	b, entries := backup.Measure(r.backupDir())
-	if entries == 0 {
+	if entries == 0 || backup.IsQuiet(b.Dir) {
 		return nil
 	}
 	flags := r.listRestoreFlags()

@@ -41,7 +41,7 @@ resources:
 END`
 
 // TestBuildsEqualACleanBuild applies random events to a project. Each successful apply must leave and publish the files of
-// a clean build, and must not repeat work.
+// a clean build, and must not repeat work. An edit of an output must stay in its place, or reach a backup.
 func TestBuildsEqualACleanBuild(t *testing.T) {
 	for _, command := range []string{"sh build", "make -B", "make"} {
 		for seed := range tier.Choose[uint64](1, 2) {
@@ -94,14 +94,20 @@ func (h *buildHistory) step(n int) {
 	h.mustRun("rm -rf ../before; mkdir ../before; cp -R src dist ../before; : >../log")
 	source, output := h.choose("src/a", "src/b", "src/c"), h.choose("dist/a", "dist/b", "dist/.c")
 	edit := age + "echo " + h.choose("0", "1", "2") + " >" + source
-	event := h.choose("edit", "edit", "delete", "damage", "move", "fail")
+	event := h.choose("edit", "edit", "delete", "damage", "edit output", "edit output", "stray", "move", "fail")
+	mark := fmt.Sprintf("mine-%d-", n)
 	switch event {
 	case "edit":
 		h.mustRun(h.choose(edit, edit, age+"cp ../earlier/? src", "echo '#' >>"+source, "echo x >>src/notes.md"))
 	case "delete":
 		h.mustRun("rm -r " + h.choose(output, "dist"))
 	case "damage":
-		h.mustRun(h.choose("echo junk >"+output, "touch dist/stray", "cp -R ../cache/. dist", "rm dist/a; echo junk >dist/b"))
+		h.mustRun(h.choose(": >"+output, "cp -R ../cache/. dist", "rm dist/a; echo junk >dist/b"))
+	case "edit output":
+		h.mustRun(fmt.Sprintf("printf '%s%s' >>%s", h.choose("", `\0`), mark, output))
+		h.mustRun(h.choose(":", ":", edit, age+"touch ../fail-build; ! settle apply; rm ../fail-build"))
+	case "stray":
+		h.mustRun("echo " + mark + " >dist/stray; settle apply; grep -rq " + mark + " dist ../state/.backup; rm -f dist/stray")
 	case "move":
 		next := fmt.Sprint("../", n+1)
 		h.mustRun("cp -R . " + next + h.choose("", "; rm -r "+next+"/dist"))
@@ -111,8 +117,13 @@ func (h *buildHistory) step(n int) {
 		h.mustRun("rm ../fail-*; " + h.choose(":", edit, age+"cp ../before/src/? src"))
 	}
 	_, isIdle := h.run("diff -rq -x '*.md' src ../before/src; diff -rq dist ../before/dist")
-	if out, ok := h.run("settle apply --parallel " + h.choose("1", "3")); !ok {
-		if !strings.Contains(out, "it did not restore dist/stray") {
+	out, ok := h.run("settle apply --parallel " + h.choose("1", "3"))
+	if event == "edit output" {
+		h.mustRun("grep -rq " + mark + " dist ../state/.backup")
+	}
+	if !ok {
+		isTrusted := h.command == "make" && (event == "damage" || event == "edit output")
+		if !isTrusted || !strings.Contains(out, "it did not restore dist/") {
 			h.t.Fatal("the apply has failed")
 		}
 		h.mustRun("! settle apply")
@@ -120,7 +131,7 @@ func (h *buildHistory) step(n int) {
 	}
 	h.mustRun(`rm -rf ../clean; mkdir ../clean; cp -R src build Makefile ../clean; (cd ../clean; $BUILD >/dev/null)
 		for dir in dist ../live ../mirror; do diff -r ../clean/dist $dir; done; settle plan --detailed-exitcode`)
-	if event == "fail" {
+	if event == "fail" || event == "stray" || event == "edit output" { // these may have applied already
 		return
 	}
 	h.mustRun("! diff -rq dist ../before/dist || ! grep publish ../log")

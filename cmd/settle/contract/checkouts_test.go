@@ -16,17 +16,19 @@ import (
 
 // checkoutProject is a script that writes a project into the git checkouts 0 and 1, which share a state. dist/app prints
 // the number in src/main.go, and also contains the commit. dist/tool is a copy of src/tool, with its mode. If the file ../kill
-// exists, the second start of the build writes half a file, and kills settle. $CLEAN is the build's first step.
+// exists, the build kills settle.
 const checkoutProject = `git init -q; mkdir src; echo dist >.gitignore; echo tool >src/tool
 echo 'package main; func main() { println(0) }' >src/main.go
 printf 'module app\ngo 1.21\n' >go.mod
 cat >compile <<'END'
 echo "echo $(tr -dc 0-9 <src/main.go) >&2 # $PWD $(git rev-parse HEAD)" >dist/app; chmod +x dist/app
 END
-printf 'dist/app: src/main.go\n\tsh compile\n' >Makefile
+cat >link <<'END'
+echo "int main() { write(2, \"$(tr -dc 0-9 <src/main.go)$PWD $(git rev-parse HEAD)\", 1); }" | cc -w -include unistd.h -xc -o dist/app -
+END
+printf 'dist/app: src/main.go\n\tsh link\n' >Makefile
 cat >build <<END
-aside=\$(find . -name '.settle-aside-*'); $CLEAN
-if [ -e ../kill ] && [ "\$aside" ]; then rm ../kill; echo half >dist/app; kill -9 \$PPID \$\$; fi
+if [ -e ../kill ]; then rm ../kill; kill -9 \$PPID \$\$; fi
 mkdir -p dist; cp -p src/tool dist/tool; $BUILD
 END
 cat >settle.yaml <<'END'
@@ -47,31 +49,25 @@ const commitAll = "git -c user.name=a -c user.email=a@example.org commit -q --al
 var restoreOfEdit = regexp.MustCompile(`to get your version back, run (.*)`)
 
 // TestBuildsInTwoCheckouts applies random events to a project whose program depends on the commit. A correct file must never
-// fail an apply, a damaged file must never be published, and a file that settle has moved must never be lost.
+// fail an apply, a damaged file must never be published, an edited script must never be lost, and no file may stay backdated.
 func TestBuildsInTwoCheckouts(t *testing.T) {
-	builds := []struct{ name, clean, command string }{
-		{"sh", ":", "sh compile"},
-		{"git clean", "git clean -fdXq -e !/dist", "make"},
-		{"make", ":", "make"},
-		{"delete backup files", "find . -name '*~' -delete", "make"},
-		{"go", ":", "go build -buildvcs=true -o dist/app ./src"},
-	}
-	for _, build := range tier.Choose(builds[:2], builds) {
-		t.Run(build.name, func(t *testing.T) {
+	commands := []string{"sh compile", "make", "go build -buildvcs=true -o dist/app ./src"}
+	for _, command := range tier.Choose(commands[:2], commands) {
+		name := strings.Fields(command)[0]
+		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			command := build.command
-			for _, program := range []string{"git", strings.Fields(command)[0]} {
+			for _, program := range []string{"git", "cc", name} {
 				if _, err := exec.LookPath(program); err != nil {
 					t.Skip(err)
 				}
 			}
-			h := &buildHistory{t: t, command: command, dir: t.TempDir(), random: rand.New(rand.NewPCG(1, uint64(len(build.name))))}
+			h := &buildHistory{t: t, command: command, dir: t.TempDir(), random: rand.New(rand.NewPCG(1, uint64(len(name))))}
 			h.mustRun("mkdir 0")
 			h.dir = filepath.Join(h.dir, "0")
 			if strings.HasPrefix(command, "go ") {
 				h.mustRun("go telemetry off") // its background process would write into HOME after the test
 			}
-			h.mustRun(`CLEAN="` + build.clean + `"; ` + checkoutProject)
+			h.mustRun(checkoutProject)
 			h.mustRun("settle apply")
 			for range tier.Choose(1, 3) {
 				events := []string{"edit", "by hand", "switch", "switch", "chmod", "damage", "kill", "damage and kill"}
@@ -90,6 +86,9 @@ func (h *buildHistory) stepInCheckouts(event string) {
 	const age = "touch -ct 200001010000 dist/app; " // make would miss an edit within one tick of the clock
 	const byHand = "rm dist/app; sh -e build"
 	damage := fmt.Sprint("damage-", h.random.Uint32())
+	if strings.HasPrefix(event, "damage") && strings.HasPrefix(h.command, "go ") {
+		return // go build only touches a damaged program: see TestEventsOfABuild
+	}
 	switch event {
 	case "edit":
 		h.mustRun(fmt.Sprintf("%ssed -i 's/[0-9]/%d/' src/main.go; %s", age, h.random.IntN(3), h.choose(":", commitAll)))
@@ -105,29 +104,22 @@ func (h *buildHistory) stepInCheckouts(event string) {
 	case "damage":
 		h.mustRun("echo " + damage + " >>dist/app")
 	case "damage and kill":
-		if h.command != "sh compile" { // that command overwrites the file in its first start
-			h.mustRun("echo " + damage + " >>dist/app; touch ../kill; ! settle apply; test ! -e ../kill")
-		}
+		h.mustRun("echo " + damage + " >>dist/app; touch ../kill; ! settle apply; test ! -e ../kill")
 	case "kill":
-		h.mustRun(commitAll + "; " + byHand + "; touch ../kill; ! settle apply")
-		h.mustRun("test ! -e ../kill; test -z \"$(git status --porcelain -uall | grep aside)\"")
+		h.mustRun(commitAll + "; " + byHand + "; touch ../kill; ! settle apply; test ! -e ../kill")
 	}
 	out, ok := h.run("settle apply")
-	isDamaged := strings.HasPrefix(event, "damage") && h.command != "sh compile"
 	switch {
-	case !ok: // the last success may have built another commit, which the second start cannot restore
-		if !isDamaged || !strings.Contains(out, "it did not restore dist/app in two starts") {
-			h.t.Fatal("the apply has failed")
-		}
-		h.mustRun("grep -q " + damage + " dist/app; rm dist/app; settle apply")
-	case isDamaged:
+	case !ok:
+		h.t.Fatal("the apply has failed")
+	case strings.HasPrefix(event, "damage") && h.command == "sh compile":
 		restore := restoreOfEdit.FindStringSubmatch(out)
 		if restore == nil {
 			h.t.Fatal("no note names the backup of the edit")
 		}
 		h.mustRun("mv dist/app ../app; " + restore[1] + "; grep -q " + damage + " dist/app; mv ../app dist/app")
 	}
-	h.mustRun(`test "$(dist/app 2>&1)" = "$(tr -dc 0-9 <src/main.go)"; test -z "$(grep -l damage- dist/app; ls -A | grep aside)"
+	h.mustRun(`test "$(dist/app 2>&1)" = "$(tr -dc 0-9 <src/main.go)"; test -z "$(grep -l damage- dist/app; find dist ! -newermt 1990-01-01)"
 		for dir in ../live ../mirror; do diff -r dist $dir; test ! -x src/tool || test -x $dir/tool; done
 		settle plan --detailed-exitcode`)
 }

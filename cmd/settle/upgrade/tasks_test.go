@@ -68,9 +68,19 @@ func TestTheOpenUndoRecordOfATaskIsContinued(t *testing.T) {
 func TestAnOutputThatAKillLeftAsideIsKept(t *testing.T) {
 	eachReleaseWithTasks(t, func(s site) {
 		s.wantOutput("cat tasks/parser.c tasks/.settle-aside-*/parser.c~", "half\necho good\nmy own fix\n")
-		s.run(0, "settle apply tasks/aside.yaml")
-		s.wantOutput("cat tasks/parser.c; find tasks -name '.settle-aside-*'", "echo good\n")
-		s.wantOutput("cat state/.backup/*/mnt/tasks/parser.c", "echo good\nmy own fix\n")
+		s.run(1, "settle apply tasks/aside.yaml") // the command leaves the edit untouched
+		s.wantOutput("cat tasks/parser.c; find tasks -name '.settle-aside-*'", "echo good\nmy own fix\n")
 		s.wantOutput("cat state/.backup/*/mnt/tasks/parser.c.interrupted", "half\n")
+	})
+}
+
+// git clean -X deletes the moved file. Since 0.11, the state has a copy.
+func TestAnOutputThatWasDeletedWhileAsideIsKept(t *testing.T) {
+	eachReleaseWithTasks(t, func(s site) {
+		if !strings.Contains(s.run(0, "find state -name '*-aside-*'"), ".backup/") {
+			s.Skip("this release made no copy")
+		}
+		s.run(1, "rm -r tasks/.settle-aside-* && settle apply tasks/aside.yaml")
+		s.wantOutput("cat tasks/parser.c; find state/.backup -name '*-aside-*'", "echo good\nmy own fix\n")
 	})
 }

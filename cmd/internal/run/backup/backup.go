@@ -239,6 +239,14 @@ func Measure(dir string) (backup *model.Backup, entries int) {
 	return backup, entries
 }
 
+// IsQuiet reports whether the backup in dir has only copies that the report does not mention, and their directories.
+func IsQuiet(dir string) bool {
+	saved, _ := files.ReadBackup(dir) // an unreadable backup cannot be restored at all
+	isQuiet := func(s files.Saved) bool { return s.IsQuiet }
+	isOther := func(s files.Saved) bool { return !s.IsQuiet && !s.IsAbove && s.Attributes != nil }
+	return slices.ContainsFunc(saved, isQuiet) && !slices.ContainsFunc(saved, isOther)
+}
+
 // NeedsForce reports whether a file or symlink of the backup in dir has been replaced, so that restoring it needs --force.
 func NeedsForce(dir string) bool {
 	saved, _ := files.ReadBackup(dir) // an unreadable backup cannot be restored at all

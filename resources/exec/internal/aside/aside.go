@@ -1,8 +1,8 @@
-// Package aside moves a command's outputs into a hidden directory of the checkout, and back. Package exec calls it around
-// the second start of a command; start reading at [Dir.Move].
+// Package aside puts back the outputs that a killed run of settle 0.10 or 0.11 has left in a hidden directory of the checkout.
+// Those releases moved outputs there to start a command a second time. Package exec calls [Dir.Recover] before a command starts.
 //
-// The directory itself records what was moved: each file has its relative path and a suffix. So [Dir.Recover] needs no
-// state after a kill. If the command has deleted the directory, Recover uses the copies in the state directory.
+// The directory itself records what was moved: each file has its relative path and a suffix. If the command has deleted the
+// directory, Recover uses the copies in the state directory.
 package aside
 
 import (
@@ -12,7 +12,6 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 
 	"github.com/settle-cm/settle/model/disk"
@@ -53,74 +52,17 @@ func (d Dir) withRoot(do func(*os.Root) error) error {
 	return do(root)
 }
 
-// Move copies all files to the state directory and moves them aside, or leaves all in place. It fails for a file that is in
-// .git, outside the parent of d, or on another file system.
-func (d Dir) Move(paths []string) error {
-	if d.backupDir == "" {
-		return errors.New("move the outputs aside: the run has no state directory")
-	}
-	for _, path := range paths {
-		if name, _ := d.locate(path); !filepath.IsLocal(name) || slices.Contains(strings.Split(name, "/"), ".git") {
-			return fmt.Errorf("move %s aside: it is not a file of the project", path)
-		}
-	}
-	return d.withRoot(func(root *os.Root) error {
-		if err := root.Mkdir(d.name, 0o700); err != nil {
-			return err
-		}
-		// An untracked file would make go build mark its program as modified.
-		err := root.WriteFile(d.name+"/.gitignore", []byte("*\n"), 0o600)
-		if err == nil { // before the move, because a parallel command may delete d at any time
-			err = d.copyAll(paths)
-		}
-		for i := 0; err == nil && i < len(paths); i++ {
-			name, moved := d.locate(paths[i])
-			err = rename(root, name, moved, 0o700)
-		}
-		if err != nil {
-			_, stuck := d.PutBack(nil)
-			_ = d.DropCopies() // each file is in its place or aside, so a remaining copy is harmless
-			return errors.Join(err, stuck)
-		}
-		return nil
-	})
-}
-
-// rename moves a file, and creates the missing directories above its new name.
-func rename(root *os.Root, from, to string, dirMode fs.FileMode) error {
-	if err := root.MkdirAll(filepath.Dir(to), dirMode); err != nil {
-		return err
-	}
-	return root.Rename(from, to)
-}
-
-// Delete deletes a moved file.
-func (d Dir) Delete(path string) error {
-	_, moved := d.locate(path)
-	return d.withRoot(func(root *os.Root) error { return root.RemoveAll(moved) })
-}
-
-// BackUp moves a moved file to the run's backup, and returns its path there.
-func (d Dir) BackUp(path string) (string, error) {
-	_, moved := d.locate(path)
-	_ = os.Remove(filepath.Join(d.copiesDir(), path)) // only to make room; the command has ended, so the moved file is safe
-	as, err := d.copyToBackup(filepath.Join(d.top, moved), path)
-	if err != nil {
-		return "", err
-	}
-	return as, d.Delete(path)
-}
-
-// copyToBackup copies the file at current to the backup as path. If the backup has that path already, it adds a suffix,
-// because files.BackupAs would keep only the older copy. It returns the path in the backup.
-func (d Dir) copyToBackup(current, path string) (string, error) {
+// copyToBackup copies a file to the run's backup as NAME.interrupted, and returns the path of the copy. If the backup has that
+// name already, it adds a suffix, because files.BackupAs would keep only the older copy.
+func (d Dir) copyToBackup(path string) (string, error) {
 	if d.backupDir == "" {
 		return "", fmt.Errorf("back up %s: the run has no state directory", path)
 	}
-	for exists(filepath.Join(d.backupDir, path)) {
-		path += suffix
+	as := path + ".interrupted"
+	for exists(filepath.Join(d.backupDir, as)) {
+		as += suffix
 	}
-	return path, files.BackupAs(current, path, d.backupDir)
+	return filepath.Join(d.backupDir, as), files.BackupAs(path, as, d.backupDir)
 }
 
 func exists(path string) bool {
@@ -128,21 +70,15 @@ func exists(path string) bool {
 	return err == nil
 }
 
-// PutBack moves the remaining files back, and removes d. A file that has taken the place of a moved file may be a newer
-// edit. So it goes to the run's backup first, unless it is in expendable. saved has the paths in the backup.
-func (d Dir) PutBack(expendable []string) (saved []string, err error) {
-	return d.putBack(".newer", expendable)
-}
-
-// putBack is PutBack. ending is added to the name of each file that goes to the backup.
-func (d Dir) putBack(ending string, expendable []string) (saved []string, err error) {
+// putBack moves the files back, and removes d. saved is as for Recover.
+func (d Dir) putBack() (saved []string, err error) {
 	paths, err := d.list()
 	if err == nil {
 		err = d.withRoot(func(root *os.Root) error {
 			var errs []error
 			for _, path := range paths {
-				if exists(path) && !slices.Contains(expendable, path) {
-					as, err := d.copyToBackup(path, path+ending)
+				if exists(path) {
+					as, err := d.copyToBackup(path)
 					if err != nil {
 						errs = append(errs, err)
 						continue
@@ -150,7 +86,7 @@ func (d Dir) putBack(ending string, expendable []string) (saved []string, err er
 					saved = append(saved, as)
 				}
 				name, moved := d.locate(path)
-				errs = append(errs, rename(root, moved, name, 0o777))
+				errs = append(errs, root.MkdirAll(filepath.Dir(name), 0o777), root.Rename(moved, name))
 			}
 			if err := errors.Join(errs...); err != nil {
 				return err
@@ -164,11 +100,8 @@ func (d Dir) putBack(ending string, expendable []string) (saved []string, err er
 	return saved, nil
 }
 
-// list returns the original paths of the files in d. The command may have deleted d.
+// list returns the original paths of the files in d.
 func (d Dir) list() (paths []string, err error) {
-	if !exists(d.path()) {
-		return nil, nil
-	}
 	err = filepath.WalkDir(d.path(), func(at string, entry fs.DirEntry, err error) error {
 		if name, isMoved := strings.CutSuffix(at, suffix); err == nil && isMoved && !entry.IsDir() {
 			paths = append(paths, d.top+strings.TrimPrefix(name, d.path()))
@@ -179,25 +112,24 @@ func (d Dir) list() (paths []string, err error) {
 }
 
 // Recover puts back the files that a killed run has left in d, or in its backup of copies. A file that has taken the place of
-// a moved file may be half written, or edited since. So it goes to the backup, and saved has its path there.
-func (d Dir) Recover() (recovered, saved []string, err error) {
+// a moved file may be half written, or edited since. So it goes to the backup, and saved has the path of its copy.
+func (d Dir) Recover() (saved []string, err error) {
 	if exists(d.path()) && !d.isOwn() {
-		return nil, nil, nil
+		return nil, nil
 	}
 	copies := d.listCopiesDirs()
 	for _, dir := range copies {
-		if err := d.refillFrom(dir, nil); err != nil {
-			return nil, nil, err
+		if err := d.refillFrom(dir); err != nil {
+			return nil, err
 		}
 	}
 	if exists(d.path()) {
-		recovered, _ = d.list() // putBack reports the error
-		saved, err = d.putBack(".interrupted", nil)
+		saved, err = d.putBack()
 	}
 	for i := 0; err == nil && i < len(copies); i++ {
 		err = os.RemoveAll(copies[i])
 	}
-	return recovered, saved, err
+	return saved, err
 }
 
 // isOwn reports whether this user has created d. In a shared directory such as /tmp, another user could plant files in it.

@@ -2,7 +2,6 @@ package aside
 
 import (
 	"crypto/sha256"
-	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -12,35 +11,14 @@ import (
 
 	"github.com/settle-cm/settle/model/disk"
 	"github.com/settle-cm/settle/providers/files"
-	"github.com/settle-cm/settle/providers/journal"
 )
 
-// A clean step such as `git clean -X` deletes the moved files. So each moved file also has a copy in the state directory.
-// The copies of one command are a backup of their own, which `settle restore` lists. It can be deleted as a whole while
-// other resources write to the run's backup.
-
-// ErrNoCopy is wrapped by the error of [Dir.Move] if a file could not be copied to the state directory.
-var ErrNoCopy = errors.New("keep a copy")
+// A clean step such as `git clean -X` deletes the moved files. So each moved file also has a copy in the state directory. The
+// copies of one command are a backup of their own.
 
 // nameCopies returns what follows the id of a run in the name of the backup of copies.
 func (d Dir) nameCopies() string {
 	return fmt.Sprintf("-aside-%.4x", sha256.Sum256([]byte(d.path())))
-}
-
-// copiesDir returns the backup of copies of this run.
-func (d Dir) copiesDir() string { return d.backupDir + d.nameCopies() }
-
-// copyAll copies the files to the backup of copies.
-func (d Dir) copyAll(paths []string) error {
-	for _, path := range paths {
-		if err := files.Backup(path, d.copiesDir()); err != nil {
-			return fmt.Errorf("%w: %w", ErrNoCopy, err)
-		}
-	}
-	if err := journal.MarkOrphan(d.copiesDir(), ""); err != nil { // so that it expires if the command never runs again
-		return fmt.Errorf("%w: %w", ErrNoCopy, err)
-	}
-	return nil
 }
 
 // listCopiesDirs returns the backups of copies that this command has in any run, newest first.
@@ -58,15 +36,13 @@ func (d Dir) listCopiesDirs() (dirs []string) {
 	return dirs
 }
 
-// Refill creates the moved files that the command has deleted again, from their copies. It skips the paths in unneeded.
-func (d Dir) Refill(unneeded []string) error { return d.refillFrom(d.copiesDir(), unneeded) }
-
-func (d Dir) refillFrom(dir string, unneeded []string) error {
+// refillFrom creates the moved files that the command has deleted again, from their copies in dir.
+func (d Dir) refillFrom(dir string) error {
 	copies, err := files.ReadBackup(dir)
 	for _, saved := range copies {
 		_, moved := d.locate(saved.Path)
 		isComplete := saved.Kind != disk.Directory && saved.Attributes != nil // the index gets the attributes after the copy
-		isNeeded := !exists(filepath.Join(d.top, moved)) && !slices.Contains(unneeded, saved.Path)
+		isNeeded := !exists(filepath.Join(d.top, moved))
 		if err == nil && isComplete && isNeeded {
 			err = d.refillOne(filepath.Join(dir, saved.Path), moved, saved)
 		}
@@ -106,6 +82,3 @@ func (d Dir) refillOne(from, moved string, saved files.Saved) error {
 	}
 	return os.Chtimes(to, a.Modified, a.Modified)
 }
-
-// DropCopies deletes the backup of copies. Call it when each file is back in its place, in the run's backup, or not needed.
-func (d Dir) DropCopies() error { return os.RemoveAll(d.copiesDir()) }
