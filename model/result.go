@@ -56,8 +56,6 @@ type Findings struct {
 	Brief     Brief     // that of Decision, and what a preview adds
 	// IsAmended says that the result is told a second time, and only has more notes or warnings.
 	IsAmended bool
-	// HasEmptyOutputs is as in Effect.
-	HasEmptyOutputs bool
 }
 
 // Remembered is the part of a result that the journal carries from run to run.

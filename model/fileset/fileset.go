@@ -149,6 +149,7 @@ type Input struct {
 
 	// The loader sets these once it has decoded all resources.
 	Generated    []*Set    // the outputs of the commands that may write a matching file, including the reader itself
+	LaterWriters []string  // the ids of commands that may write an input of the reader, but that a cycle keeps it from waiting for
 	WithHidden   []Pattern // the directory trees that other commands generate, in which hidden files match too
 	ManagedFiles *Set      // the files that the manifest's `file` resources write; may be nil
 }

@@ -27,9 +27,7 @@ func sumAttributes(q *Query, files []file) map[string]string {
 		if digests == nil {
 			digests = map[string]string{}
 		}
-		mac := hmac.New(sha256.New, q.Key)
-		mac.Write(appendText(appendText(nil, path), attribute))
-		digests[base64.RawURLEncoding.EncodeToString(mac.Sum(nil)[:sumLen/2])] = path
+		digests[sumAttribute(q.Key, path, attribute)] = path
 	}
 	for i := range files {
 		f := &files[i]
@@ -44,4 +42,11 @@ func sumAttributes(q *Query, files []file) map[string]string {
 		}
 	}
 	return digests
+}
+
+// sumAttribute returns a key of Found.Attributes.
+func sumAttribute(key []byte, path, attribute string) string {
+	mac := hmac.New(sha256.New, key)
+	mac.Write(appendText(appendText(nil, path), attribute))
+	return base64.RawURLEncoding.EncodeToString(mac.Sum(nil)[:sumLen/2])
 }

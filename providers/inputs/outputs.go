@@ -53,8 +53,11 @@ func listOnlyIn(files, others []file) (paths []string) {
 	return paths
 }
 
+// sumEmpty returns the sum of an empty file.
+func sumEmpty(key []byte) [sumLen]byte { return [sumLen]byte(hmac.New(sha256.New, key).Sum(nil)) }
+
 // allEmpty reports whether no file has any content.
 func allEmpty(key []byte, files []file) bool {
-	empty := [sumLen]byte(hmac.New(sha256.New, key).Sum(nil))
+	empty := sumEmpty(key)
 	return !slices.ContainsFunc(files, func(f file) bool { return f.sum != empty })
 }

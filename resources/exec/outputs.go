@@ -23,7 +23,7 @@ var generatesProperty = model.Property{
 
 The command fails if an item matches no file afterwards. It also fails if it runs only because outputs differ, and leaves one of these untouched. Compiled code and empty files that were written since its last success get an old date first, so that make builds them again. Any other differing file of up to 1 MiB goes to the backup if the command replaces it. A file that people edit belongs under creates.
 
-If the outputs are the same before the command, after it and at its last success, it counts as unchanged, and refreshes no subscriber. It counts as a change if it leaves other execute bits or symlinks than at its last success, or if its previous attempt failed.`,
+If the outputs are the same before the command, after it and at its last success, it counts as unchanged, and refreshes no subscriber. It counts as a change if it leaves other execute bits or symlinks than at its last success, or if its previous attempt failed. If all outputs are empty, as a stamp file is, each run counts as a change, also for the commands that have these files under inputs.`,
 	Example: `[dist, "!dist/cache"]`,
 }
 
@@ -146,6 +146,7 @@ func (c *command) compareOutputs(ctx context.Context, dir string, ask *model.Ask
 		return "the command did not succeed in run " + ask.Unfinished, nil
 	}
 	updateStamps(&now, ask)
+	repairRun(&now, ask.LastState)
 	if ask.RemembersState && !ask.IsAside {
 		recordCheckout(&now, c.sumCheckout(dir))
 	}
