@@ -5,6 +5,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
 	"github.com/settle-cm/settle/model/fileset"
 )
@@ -12,8 +13,9 @@ import (
 // The items of a pattern rule read their own source and a common pattern, such as **/*.h. Walking the project for each item
 // would take quadratic time, so commands share the names that a pattern matches. The files are still inspected for each command.
 //
-// A listing usually ends with its view. The items of a loop keep it while only such items run, unless it may match their
-// `generates`. If an item creates an undeclared file, the other items lack it in their stored inputs, and run in the next apply.
+// A listing usually ends with its view. A loop keeps it while only its own items run, or items of other loops that have
+// `generates`, unless the pattern may match a declared output. If an item creates an undeclared file, the other items lack that
+// file in their stored inputs, and so run in the next apply.
 
 // listing is the immutable result of walking one pattern.
 type listing struct {
@@ -32,6 +34,7 @@ type loopListings struct {
 // keptListing is a listing that outlasts its view.
 type keptListing struct {
 	*listing
+	loop    string // as in Query
 	pattern namePattern
 	checked int // the listing is valid after this many entries of loopListings.written
 }
@@ -40,18 +43,35 @@ type keptListing struct {
 type writtenPath struct {
 	path   string // clean and absolute
 	isTree bool   // anything below it may have changed too
+
+	exceptLoop string // the Query.Loop whose listings stay valid, or ""
 }
 
-// addWritten records that work with these outputs has ended. With nil, the work may have changed any file.
-func (l *loopListings) addWritten(outputs *fileset.Set) {
-	paths := []writtenPath{{"/", true}}
-	if outputs != nil {
-		paths = paths[:0]
-		for _, p := range outputs.Include {
-			_, kind, _, _ := inspect(p.Base) // a missing path counts as a file
-			paths = append(paths, writtenPath{p.Base, p.Rest != "" || kind == isDirectory})
-		}
+// listWritten returns the paths that a resource may have changed. r is nil for other work.
+func listWritten(r *model.Resource) (paths []writtenPath) {
+	if r == nil || !r.Footprint.IsLoopItem {
+		return []writtenPath{{path: "/", isTree: true}}
 	}
+	add := func(p fileset.Pattern) {
+		_, kind, _, _ := inspect(p.Base) // a missing path counts as a file
+		paths = append(paths, writtenPath{path: p.Base, isTree: p.Rest != "" || kind == isDirectory})
+	}
+	for _, created := range r.Footprint.ListCreates() {
+		add(fileset.Pattern{Base: created})
+	}
+	outputs := r.Footprint.FindItemOutputs()
+	if outputs == nil {
+		return append(paths, writtenPath{path: "/", isTree: true, exceptLoop: r.Pos.String()})
+	}
+	for _, p := range outputs.Include {
+		add(p)
+	}
+	return paths
+}
+
+// addWritten records that the change of r has ended. r is nil for other work.
+func (l *loopListings) addWritten(r *model.Resource) {
+	paths := listWritten(r)
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.written = append(l.written, paths...)
@@ -87,6 +107,9 @@ func (l *loopListings) keep(key string, k *keptListing) {
 
 // mayMatch reports whether a change of w may change the listing.
 func (k *keptListing) mayMatch(w writtenPath) bool {
+	if w.exceptLoop == k.loop {
+		return false
+	}
 	if k.pattern.mayMatch(w.path) {
 		return true
 	}
@@ -133,7 +156,7 @@ func (w *walker) walkShared(files []file, pattern string) ([]file, error) {
 	}
 	l = &listing{slices.Clone(files[before:]), slices.Clone(w.hidden[hidden:]), slices.Clone(w.links[links:])}
 	if w.view.listings[key] = l; isKept {
-		w.view.loops.keep(w.Loop+key, &keptListing{l, newNamePattern(w.Dir, pattern), w.view.written})
+		w.view.loops.keep(w.Loop+key, &keptListing{l, w.Loop, newNamePattern(w.Dir, pattern), w.view.written})
 	}
 	return files, nil
 }

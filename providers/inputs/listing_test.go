@@ -6,38 +6,48 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/fileset"
 )
 
 func TestWhenALoopListsAPatternAgain(t *testing.T) {
+	loop, other, none := model.Pos{File: "m", Line: 1}, model.Pos{File: "m", Line: 2}, model.Pos{}
 	for _, c := range []struct {
-		name, output, loop string // output is "" for a resource that declares none
-		isListedAgain      bool
+		name, output   string    // output is "" for a command without `generates`
+		writer, reader model.Pos // of their loops
+		isListedAgain  bool
 	}{
-		{"after an unrelated file", "a.o", "loop", false},
-		{"after a matching file", "gen/new.h", "loop", true},
-		{"after a directory", "gen", "loop", true},
-		{"after a pattern", "gen/*.c", "loop", true},
-		{"after a resource without outputs", "", "loop", true},
-		{"in another loop", "a.o", "other", true},
-		{"outside a loop", "a.o", "", true},
+		{"after an unrelated file", "a.o", loop, loop, false},
+		{"after an unrelated file of another loop", "a.o", other, loop, false},
+		{"after an item without outputs", "", loop, loop, false},
+		{"after a matching file", "gen/new.h", loop, loop, true},
+		{"after a directory", "gen", loop, loop, true},
+		{"after a pattern", "gen/*.c", loop, loop, true},
+		{"after another loop without outputs", "", other, loop, true},
+		{"after a single command", "a.o", none, loop, true},
+		{"in another loop", "a.o", loop, other, true},
+		{"outside a loop", "a.o", loop, none, true},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			dir, m := t.TempDir(), &Memory{}
 			defer m.Share()()
-			find := func(loop string) []string {
-				found, err := m.Find(t.Context(), Query{Dir: dir, Patterns: []string{"**/*.h"}, Loop: loop})
+			find := func(reader model.Pos) []string {
+				q := Query{Dir: dir, Patterns: []string{"**/*.h"}}
+				if reader != none {
+					q.Loop = reader.String()
+				}
+				found, err := m.Find(t.Context(), q)
 				if err != nil {
 					t.Fatal(err)
 				}
 				return found.ListPaths()
 			}
-			find("loop")
-			var outputs *fileset.Set
+			find(loop)
+			r := &model.Resource{Pos: c.writer, Footprint: model.Footprint{IsLoopItem: c.writer != none}}
 			if c.output != "" {
-				outputs = &fileset.Set{Include: []fileset.Pattern{fileset.Parse(dir, c.output)}}
+				r.Footprint.Generates = &fileset.Set{Include: []fileset.Pattern{fileset.Parse(dir, c.output)}}
 			}
-			resume := m.PauseFor(outputs)
+			resume := m.PauseFor(r)
 			if err := os.Mkdir(filepath.Join(dir, "gen"), 0o700); err != nil {
 				t.Fatal(err)
 			}
@@ -45,7 +55,7 @@ func TestWhenALoopListsAPatternAgain(t *testing.T) {
 				t.Fatal(err)
 			}
 			resume()
-			if got := find(c.loop); slices.Contains(got, "gen/new.h") != c.isListedAgain {
+			if got := find(c.reader); slices.Contains(got, "gen/new.h") != c.isListedAgain {
 				t.Errorf("found %q, want a new listing: %t", got, c.isListedAgain)
 			}
 		})

@@ -4,10 +4,9 @@ import (
 	"fmt"
 	"path/filepath"
 
-	"github.com/bmatcuk/doublestar/v4"
-
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/fileset"
+	"github.com/settle-cm/settle/providers/inputs"
 )
 
 // Readers finds the enabled resource that would read a file.
@@ -69,7 +68,7 @@ func (x *Readers) Find(path string) string {
 	}
 	for _, r := range x.patterns {
 		below, err := filepath.Rel(r.input.Base, path)
-		isMatch := err == nil && filepath.IsLocal(below) && doublestar.MatchUnvalidated(r.input.Rest, below)
+		isMatch := err == nil && filepath.IsLocal(below) && inputs.Match(r.input.Rest, below, false)
 		if isMatch && !r.input.Exclude.Cover(path, false) {
 			return r.id
 		}

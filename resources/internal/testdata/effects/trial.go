@@ -2,6 +2,7 @@ package effects
 
 import (
 	"encoding/json"
+	"io/fs"
 	"maps"
 	"os"
 	"path/filepath"
@@ -62,7 +63,9 @@ func (x *trial) load(value, head string) *model.Resource {
 	x.table = resources.NewTable(resources.World{
 		Environ: []string{"PATH=/usr/bin:/bin"}, Grace: time.Second, Run: "r1", StateDir: x.stateDir, Inputs: &inputs.Memory{},
 	})
-	loaded := manifests.Read(manifests.Source{Path: "m.yaml", Dir: x.dir, Bytes: []byte(text), DecodeFact: x.table.Fact}, x.table.Types)
+	src := manifests.Source{Path: "m.yaml", Dir: x.dir, Bytes: []byte(text), DecodeFact: x.table.Fact}
+	src.List = func(dir string) ([]string, error) { return fs.Glob(os.DirFS(dir), "*") }
+	loaded := manifests.Read(src, x.table.Types)
 	if len(loaded.Problems) > 0 {
 		x.t.Fatalf("%v\n%s", loaded.Problems, text)
 	}
