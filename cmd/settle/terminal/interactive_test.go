@@ -269,10 +269,10 @@ func TestNoTerminalInCI(t *testing.T) {
 
 func TestAdviceForACommandThatNeedsTheTerminal(t *testing.T) {
 	d := startDesk(t, `
-- ask: {command: 'true </dev/tty'}
-- other: {command: echo broken; exit 1}`)
+- other: {command: echo broken; exit 1, ignore_failure: true}
+- ask: {command: 'true </dev/tty'}`)
 	d.runs("settle apply")
-	if screen := d.sees("2 failed", "exit=1"); strings.Count(screen, "write interactive: true") != 1 {
+	if screen := d.sees("exec#ask failed", "exit=1"); strings.Count(screen, "write interactive: true") != 1 {
 		t.Errorf("want the advice once:\n%s", screen)
 	}
 	d.runs("CI=true settle apply 2>&1 | grep -c interactive")
