@@ -40,7 +40,8 @@ func essenceOf(m *model.Manifest) essence {
 		about.Surroundings.Cwd = "" // it is rendered as an absolute path
 		e.About = append(e.About, about)
 		r.Footprint.Creates, r.Footprint.IsLoopItem, r.Footprint.LoopValue = nil, false, ""
-		r.Footprint.OmittedMatches, r.Footprint.OnRequestMatches = nil, nil // a rendered manifest has no patterns
+		r.Footprint.Template, r.Footprint.FileFacts, r.Footprint.Command = "", nil, nil // values and paths are rendered
+		r.Footprint.OmittedMatches, r.Footprint.OnRequestMatches = nil, nil             // a rendered manifest has no patterns
 		r.Spec, r.Pos, r.Values, r.Objects, r.OffObjects, r.Settings = nil, model.Pos{}, nil, nil, nil, nil
 		r.Evaluated, r.Unevaluated = model.Digest{}, model.Digest{}
 		// The directory of an included file is rendered as a cwd, which counts as used.

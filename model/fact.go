@@ -43,7 +43,13 @@ type Reading struct {
 	// FollowsOpener is copied from Fact. Resources keep their dependency on such a fact after it is read, so that they
 	// stay inside the CommandPair.
 	FollowsOpener bool
+	// Files has a version of each file that the value comes from, by absolute path. It is nil unless Body.WatchesFactFiles.
+	Files map[string]string
 }
+
+// WatchesFactFiles reports whether the users of the fact in b fail after a change of its files. With any `require`, even an
+// empty list, the manifest has chosen the moment of reading. So has an Ansible task, by its position.
+func (b *Body) WatchesFactFiles() bool { return !b.Has("require") && !b.IsTask }
 
 // Waiting is the placeholder Spec for a resource that uses an unread fact. It keeps the resource and its known dependencies
 // in the graph until the manifest is reloaded with the fact's value.

@@ -102,10 +102,5 @@ func listDetails(r *model.Report, o Options) (notes []model.Problem) {
 			notes = append(notes, w)
 		}
 	}
-	for i := range r.Resources {
-		if x := &r.Resources[i]; x.Brief.Detail != "" && o.Verbose {
-			notes = append(notes, model.Problem{Pos: x.Pos, ID: x.ID, Advice: model.Advice{Message: x.Brief.Detail}, Note: true, IsDetail: true})
-		}
-	}
 	return notes
 }

@@ -14,6 +14,7 @@ import (
 	"errors"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/run/undo"
@@ -24,6 +25,8 @@ import (
 
 // Run is the shared data of one plan or apply.
 type Run struct {
+	HasApplied atomic.Bool // a resource has begun its change, so files may differ from the loaded manifest
+
 	Project  *Project // its manifest and types are reloaded between passes
 	World    resources.World
 	Progress Progress
