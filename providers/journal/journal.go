@@ -148,15 +148,14 @@ func (p *Snapshot) LastChange() string {
 // Runs returns the history, oldest run first.
 func (p *Snapshot) Runs() []model.RunRecord { return model.History(p.records, p.activeRun()) }
 
-// FindLastRun returns the newest record that begins or ends a run other than the run except, or nil. Unlike Runs, it does not
-// depend on --keep.
-func (p *Snapshot) FindLastRun(except string) *model.Record {
+// ListRunRecords returns the records that begin or end a run, the newest first. Unlike Runs, it does not depend on --keep.
+func (p *Snapshot) ListRunRecords() (all []*model.Record) {
 	for i := len(p.records) - 1; i >= 0; i-- {
-		if r := &p.records[i]; r.Run != except && (r.Kind == model.RecordRun || r.Kind == model.RecordDone) {
-			return r
+		if r := &p.records[i]; r.Kind == model.RecordRun || r.Kind == model.RecordDone {
+			all = append(all, r)
 		}
 	}
-	return nil
+	return all
 }
 
 func (p *Snapshot) activeRun() string {

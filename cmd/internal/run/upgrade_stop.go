@@ -54,8 +54,8 @@ func (u upgrade) decide() upgradeStep {
 	return stopUpgrade
 }
 
-// isPlainResource reports whether r is a command, a `provision` or a file without Jinja, outside of any role. The differences in
-// the rules do not silently change such a resource in a local run.
+// isPlainResource reports whether r is a command, a `provision` or a file without Jinja, outside of any role. A local run of
+// such resources is not stopped, because few of the changed rules concern it.
 func isPlainResource(r *model.Resource) bool {
 	return slices.Contains([]string{"exec", "provision", "file"}, r.Type) && len(r.Instances) == 0 && !r.Footprint.HasJinja
 }

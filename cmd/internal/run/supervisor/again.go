@@ -7,27 +7,24 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/run/undo"
 )
 
-// --again and a higher `again` retry held releases. If a held release differs, the user means that fix, and the unchanged
-// releases stay held. Otherwise the fix of one application would deploy the bad release of another.
+// --again and a higher `again` do not name a release. So they retry an unchanged release that `settle undo` has rolled back only
+// if they cannot be meant for another release. Otherwise the fix of one application would deploy the bad release of another,
+// and no health check would stop it.
 
-// limitRetry finds the fixes that this run retries, and returns the stored holds with each such fix in a hold of its own.
+// retryScope has the holds for which the user may have asked for a retry.
+type retryScope struct {
+	fixed  undo.Holds // the releases of `settle undo` that differ
+	likely undo.Holds // fixed, and the holds whose fix settle cannot see
+}
+
+// limitRetry sets s.retry, and returns the stored holds with each fixed release in a hold of its own.
 func (s *Supervisor) limitRetry(ctx context.Context, stored undo.Holds) (all undo.Holds) {
 	whole := s.run.Project.Whole
 	for _, found := range stored {
-		if found.FollowsLockOut() && !found.IsSticky || !s.run.Again && !found.HasLowerAgain(whole) {
+		if s.run.Again || found.HasLowerAgain(whole) {
+			all = append(all, s.addToRetry(ctx, found)...)
+		} else {
 			all = append(all, found)
-			continue
-		}
-		s.planIfNeeded(ctx, found.Clone())
-		var fixed, unchanged *undo.Hold
-		s.useReviewInput(ctx, found, func(o undo.ReviewInput) { fixed, unchanged = found.SplitByFix(o) })
-		if fixed == nil || !slices.ContainsFunc(fixed.ListDeployed(), s.isSelected) {
-			all = append(all, found)
-			continue
-		}
-		all, s.fixes = append(all, fixed), append(s.fixes, fixed)
-		if unchanged != nil {
-			all = append(all, unchanged)
 		}
 	}
 	for _, found := range all {
@@ -38,12 +35,34 @@ func (s *Supervisor) limitRetry(ctx context.Context, stored undo.Holds) (all und
 	return all
 }
 
-// isLeftOutOfRetry reports whether this run retries only the fixes of other releases.
-func (s *Supervisor) isLeftOutOfRetry(hold *undo.Hold) bool {
-	isFix := func(fixed *undo.Hold) bool {
-		return hold == fixed || slices.ContainsFunc(hold.ListDeployed(), fixed.HasChange)
+// addToRetry adds a hold to s.retry as far as the retry may be meant for it, and returns its parts.
+func (s *Supervisor) addToRetry(ctx context.Context, found *undo.Hold) undo.Holds {
+	isSelected := func(h *undo.Hold) bool { return h != nil && slices.ContainsFunc(h.ListDeployed(), s.isSelected) }
+	var fixed, unchanged *undo.Hold
+	if found.IsSticky {
+		s.planIfNeeded(ctx, found.Clone())
+		s.useReviewInput(ctx, found, func(o undo.ReviewInput) { fixed, unchanged = found.SplitByFix(o) })
 	}
-	return len(s.fixes) > 0 && !slices.ContainsFunc(s.fixes, isFix) && !hold.FollowsLockOut()
+	if isSelected(fixed) {
+		s.retry.fixed, s.retry.likely = append(s.retry.fixed, fixed), append(s.retry.likely, fixed)
+		return slices.DeleteFunc(undo.Holds{fixed, unchanged}, func(h *undo.Hold) bool { return h == nil })
+	}
+	if isSelected(found) && found.MayHaveUnseenFix() {
+		s.retry.likely = append(s.retry.likely, found)
+	}
+	return undo.Holds{found}
+}
+
+// isLeftOutOfRetry reports whether hold stays, because the retry may be meant for another release.
+func (s *Supervisor) isLeftOutOfRetry(hold *undo.Hold) bool {
+	if !hold.IsSticky || hold.FollowsLockOut() {
+		return false
+	}
+	overlaps := func(other *undo.Hold) bool {
+		return hold == other || slices.ContainsFunc(hold.ListDeployed(), other.HasChange)
+	}
+	isOther := func(other *undo.Hold) bool { return !overlaps(other) }
+	return !slices.ContainsFunc(s.retry.fixed, overlaps) && slices.ContainsFunc(s.retry.likely, isOther)
 }
 
 // isAgainFor reports whether the flag --again applies to a hold.

@@ -111,6 +111,9 @@ func TestAgainRetriesOnlyTheFixedReleases(t *testing.T) {
 		{"--only names the unchanged release", oneHold + "app=v3 api=v2 --again --only=exec#api", "api=v1,v2 app=v1"},
 		{"the fix of a file leaves a command held", mixed + "app=v2 motd=c --again", "app=v1 motd=c; held exec#app"},
 		{"the fix of a command leaves a file held", mixed + "app=v3 motd=b --again", "app=v1,v3 motd=a; held file#motd"},
+		{"two commands without inputs", twoHolds + "app=v2 api=v2 --again", "api=v1 app=v1; held exec#api, exec#app"},
+		{"one of them by name", twoHolds + "app=v2 api=v2 --again --only=exec#api", "api=v1,v2 app=v1"},
+		{"two files", "conf=a motd=a | conf=b motd=a | conf=b motd=b | undo | undo | conf=b motd=b --again", "conf=b motd=b"},
 		{"the fix after a failed check", checked + "live app=v3 api=v2 --again", onlyFix},
 		{"the fix after a failed check, with a higher again", checked + "live app=v3 api=v2 again=1", onlyFix},
 	})
@@ -125,6 +128,7 @@ func TestUndoKeepsTheReleaseBeforeARejectedRun(t *testing.T) {
 		{"the last run was rolled back", good + "site conf=bad | undo", refused},
 		{"the last run was held", good + "site conf=bad | site conf=bad | undo", refused},
 		{"the held run has a change of its own", good + "site conf=bad | site conf=bad motd=a | undo", "conf=good2"},
+		{"a filtered run has followed", good + "site conf=bad | site conf=bad idle --only=exec#idle | undo", refused},
 		{"a later run has succeeded", good + "site conf=bad | site conf=good2 | undo", "conf=good1"},
 		{"two undos in a row", good + "site conf=good3 | undo | undo", "conf=good1"},
 	})

@@ -39,6 +39,7 @@ var declarations = map[string]string{
 	"deploy":  "exec: [deploy: {command: [sh, -c, 'printf $V >copy'], unless: grep -q $V copy, undo: rm copy}]",
 	"picky":   "exec: [reload: {command: grep -qv typo conf, refreshonly: true, subscribe: file#conf, ignore_failure: $V, undo: again}]",
 	"smoke":   "exec: [smoke: {command: 'false', require: exec#reload, undo: skip}]",
+	"idle":    "exec: [idle: {command: 'true', unless: 'true'}]",
 	"lasting": "exec: [lasting: {command: 'true'}]",
 	"migrate": "exec: [migrate: {command: 'true', require: file#conf}]",
 	"mkdir":   "exec: [mkdir: {command: 'true', before: file#conf, undo: skip}]",

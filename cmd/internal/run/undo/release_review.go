@@ -89,6 +89,7 @@ func (h *Hold) CompleteRelease(c *Checkout, now TrackedInputs) {
 		h.Release, h.Inputs = h.Release.withMissingFrom(present), nil
 	}
 	h.Release = h.Release.withInputDigests(now)
+	h.Cause = h.Cause.withScripts(c)
 }
 
 // hasWholeRelease reports whether h.Release has every held resource.
