@@ -119,7 +119,7 @@ func isBlocked(list []*declared, file string, waits bool) bool {
 func (l *layout) apply(t *testing.T, manifest string) (written []string) {
 	t.Helper()
 	dir, out := t.TempDir(), t.TempDir()
-	files := map[string]string{"settle.yaml": manifest}
+	files := map[string]string{"settle.yaml": "fail_fast: false\n" + manifest} // so that only a dependency skips a command
 	for name, text := range l.types {
 		files["types/"+name+"/type.yaml"] = text
 	}
