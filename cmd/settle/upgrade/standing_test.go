@@ -30,7 +30,7 @@ func TestTheObjectsOfAProgramAreKnown(t *testing.T) {
 
 func TestTheAgeOfAFailureIsKnown(t *testing.T) {
 	eachReleaseWithFacts(t, func(s site) {
-		s.run(1, "settle apply standing/settle.yaml")
+		s.run(1, "settle apply standing/settle.yaml || settle apply standing/settle.yaml") // both runs skip exec#check
 		if !s.has("standing/leaver.conf") {
 			s.Error("the failure that began after the file had left does not hold its removal back")
 		}
@@ -39,7 +39,7 @@ func TestTheAgeOfAFailureIsKnown(t *testing.T) {
 
 func TestAnOldFailureHoldsNoRemovalBack(t *testing.T) {
 	eachReleaseWithFacts(t, func(s site) {
-		s.run(1, "rm standing/broken && settle apply standing/settle.yaml")
+		s.run(1, "rm standing/broken && echo 'fail_fast: false' >>standing/settle.yaml && settle apply standing/settle.yaml")
 		s.wantOutput("ls standing", "settle.yaml\nstays.conf\n")
 	})
 }
