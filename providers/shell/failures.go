@@ -117,6 +117,10 @@ func (f *failures) visit(s *syntax.Stmt, status fate) {
 	for _, redirect := range s.Redirs {
 		f.visitWords(redirect, discarded)
 	}
+	f.visitCommand(s, status)
+}
+
+func (f *failures) visitCommand(s *syntax.Stmt, status fate) {
 	switch cmd := s.Cmd.(type) {
 	case nil, *syntax.FuncDecl:
 	case *syntax.Block:

@@ -64,13 +64,18 @@ func ChooseOptions(text string, returns []int) (Options, *Conflict) {
 		Errexit:  mayStopHalfway && f.noErrexit.Cause == 0 && !own.clearsErrexit,
 		Pipefail: f.pipe != nil && f.noPipefail.Cause == 0 && !own.namesPipefail,
 	}
+	return options, f.findConflict(own)
+}
+
+// findConflict returns the first command or pipe that could fail unnoticed, because an exception rules out its option.
+func (f *failures) findConflict(own settings) *Conflict {
 	switch {
 	case f.command != nil && f.noErrexit.Cause != 0 && !own.setsErrexit:
-		return options, newConflict(f.command, f.noErrexit, false)
+		return newConflict(f.command, f.noErrexit, false)
 	case f.pipe != nil && f.noPipefail.Cause != 0 && !own.namesPipefail:
-		return options, newConflict(f.pipe, f.noPipefail, true)
+		return newConflict(f.pipe, f.noPipefail, true)
 	}
-	return options, nil
+	return nil
 }
 
 // FindConflict returns the Conflict of ChooseOptions. It does not parse a text that lacks the characters of every exception,

@@ -23,23 +23,9 @@ func (c *Command) keepLastRollout(ctx context.Context, r *rollout.Run) *exit.Ref
 		return nil
 	}
 	plans := c.planUndo(ctx, r)
-	if !slices.ContainsFunc(plans, func(o runinfo.HostRun) bool { return o.State.Dir != "" }) { // all hosts failed, so do not suggest --limit
-		return exit.Refuse(max(plans[0].ExitCode, exit.Failed), "no host was changed: %s: %s", plans[0].Host, plans[0].Error)
-	}
-	var last time.Time
-	for n, o := range plans {
-		hasNoRun := o.ExitCode == exit.Failed && o.State.Dir != "" // an unreadable state has a different exit code
-		switch {
-		case o.Undo != nil && o.Undo.Rollout.After(last):
-			last = o.Undo.Rollout
-		case o.Undo == nil && !hasNoRun: // this host may be the only one that the last rollout changed
-			return exit.Refuse(max(o.ExitCode, exit.Failed), "no host was changed: settle cannot tell which rollout was the last without %s: %s; --limit '!%s' leaves it out", o.Host, o.Error, r.Hosts[n].ID)
-		}
-	}
-	for _, o := range plans {
-		if !o.RefusedRollout.IsZero() && !o.RefusedRollout.Before(last) { // the other hosts would take back that good rollout
-			return exit.Refuse(exit.Failed, "no host was changed: %s: %s, with --limit", o.Host, o.Error)
-		}
+	last, refused := findLastRollout(r.Hosts, plans)
+	if refused != nil {
+		return refused
 	}
 	var kept []hosts.Host
 	var names, left []string
@@ -58,6 +44,29 @@ func (c *Command) keepLastRollout(ctx context.Context, r *rollout.Run) *exit.Ref
 		}}}, false)
 	}
 	return nil
+}
+
+// findLastRollout returns when the newest rollout began that a host can roll back. plans has a result of planUndo for each host.
+func findLastRollout(all []hosts.Host, plans []runinfo.HostRun) (time.Time, *exit.Refusal) {
+	if !slices.ContainsFunc(plans, func(o runinfo.HostRun) bool { return o.State.Dir != "" }) { // all hosts failed, so do not suggest --limit
+		return time.Time{}, exit.Refuse(max(plans[0].ExitCode, exit.Failed), "no host was changed: %s: %s", plans[0].Host, plans[0].Error)
+	}
+	var last time.Time
+	for n, o := range plans {
+		hasNoRun := o.ExitCode == exit.Failed && o.State.Dir != "" // an unreadable state has a different exit code
+		switch {
+		case o.Undo != nil && o.Undo.Rollout.After(last):
+			last = o.Undo.Rollout
+		case o.Undo == nil && !hasNoRun: // this host may be the only one that the last rollout changed
+			return time.Time{}, exit.Refuse(max(o.ExitCode, exit.Failed), "no host was changed: settle cannot tell which rollout was the last without %s: %s; --limit '!%s' leaves it out", o.Host, o.Error, all[n].ID)
+		}
+	}
+	for _, o := range plans {
+		if !o.RefusedRollout.IsZero() && !o.RefusedRollout.Before(last) { // the other hosts would take back that good rollout
+			return time.Time{}, exit.Refuse(exit.Failed, "no host was changed: %s: %s, with --limit", o.Host, o.Error)
+		}
+	}
+	return last, nil
 }
 
 // planUndo runs the undo with --dry-run on each host, to find which run it would roll back. It prints no reports.
