@@ -89,7 +89,7 @@ func describeWalk(q Query, dirs map[string][]fs.DirEntry) string {
 	w := walker{Query: q, dirs: dirs}
 	files, unmatched, err := w.listFiles(0)
 	links := slices.DeleteFunc(w.links, func(l link) bool { return l.path == "broken" }) // findLeftOutLink passes over it
-	return fmt.Sprint(names(files), unmatched, err, w.findLeftOut(files), links)
+	return fmt.Sprint(names(files), unmatched, err, w.hidden, links)
 }
 
 // The digest of the inputs must not depend on dropUnmatched, or an upgrade would run commands again.

@@ -42,8 +42,8 @@ func (w *Walk) describeStale(r *model.Resource) string {
 		}
 		return path
 	}
-	if loaded, isRead := p.Files.Read[r.Footprint.Template]; isRead && hasOtherContent(r.Footprint.Template, loaded) {
-		return fmt.Sprintf("its template %s has changed since settle read it; apply again", show(r.Footprint.Template))
+	if path := r.Footprint.Template; path != "" && hasOtherContent(path, p.Files.Read[path]) {
+		return fmt.Sprintf("its template %s has changed since settle read it; apply again", show(path))
 	}
 	for _, id := range r.Footprint.FileFacts {
 		versions := p.Facts.Readings[id].Files
@@ -59,9 +59,9 @@ func (w *Walk) describeStale(r *model.Resource) string {
 }
 
 // hasOtherContent reports whether path is a regular file whose content differs. A template of the library is not on the disk,
-// and a pipe cannot be read twice.
+// and a pipe cannot be read twice. content is nil if the loader has not read the file.
 func hasOtherContent(path string, content []byte) bool {
-	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
+	if info, err := os.Stat(path); content == nil || err != nil || !info.Mode().IsRegular() {
 		return false
 	}
 	now, err := os.ReadFile(path)
