@@ -113,11 +113,7 @@ func TestEventsOfABuild(t *testing.T) {
 			t.Skip(err)
 		}
 	}
-	goCache, err := exec.CommandContext(t.Context(), "go", "env", "GOCACHE").Output()
-	if err != nil {
-		t.Fatal(err)
-	}
-	prelude := "export GOCACHE='" + strings.TrimSpace(string(goCache)) + "'\n. ../functions\n"
+	prelude := "export GOCACHE='" + t.TempDir() + "'\n. ../functions\n" // the rows share the compiled runtime
 	for _, row := range buildEvents {
 		t.Run(row.name, func(t *testing.T) {
 			t.Parallel()
