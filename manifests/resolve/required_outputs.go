@@ -35,7 +35,8 @@ func addRequiredOutputs(in entry.Entries, names *names, named requests, sink *en
 			if isSeen[edge] = true; readers[links.From] == nil {
 				readers[links.From] = newOutputReader(r)
 			}
-			readers[links.From].require(fileset.Required{ID: in.IDs[on], Command: in.Resources[on].Footprint.Command}, on, links.Link(item).Pos, sink)
+			build := fileset.Required{ID: in.IDs[on], Command: in.Resources[on].Footprint.Command}
+			readers[links.From].require(build, on, links.Link(item).Pos, sink)
 		}
 	}
 }

@@ -1,9 +1,9 @@
 package run_test
 
 import (
-	"maps"
 	"os"
 	"path/filepath"
+	"reflect"
 	"strings"
 	"testing"
 
@@ -125,7 +125,7 @@ func TestAnAssumptionChangesNothingInASavedPlan(t *testing.T) {
 		if assumed.Whole.Hash != plain.Whole.Hash {
 			t.Errorf("{%s}: got the hash %s, want %s", properties, assumed.Whole.Hash, plain.Whole.Hash)
 		}
-		if !maps.Equal(assumed.Facts.Readings, plain.Facts.Readings) {
+		if !reflect.DeepEqual(assumed.Facts.Readings, plain.Facts.Readings) {
 			t.Errorf("{%s}: got the facts %v, want %v", properties, assumed.Facts.Readings, plain.Facts.Readings)
 		}
 	}
