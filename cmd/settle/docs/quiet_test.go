@@ -25,8 +25,8 @@ settle() {
 // remark matches a note, a warning or a line of the log.
 var remark = regexp.MustCompile(`(?im)^(note|warn|info|erro).*`)
 
-// ofRollback matches the notes of a manual rollback, and of the fix of a rolled-back release. A page shows them on purpose.
-var ofRollback = regexp.MustCompile(`(?m)^note: (the hold of run \S+ ends|settle undo runs no checks).*`)
+// ofRollback matches the notes of a manual rollback, of the fix of a rolled-back release, and of a replaced output. A page shows them on purpose.
+var ofRollback = regexp.MustCompile(`(?m)^note: (the hold of run \S+ ends|settle undo runs no checks|.*: the command has replaced dist/index).*`)
 
 func TestProvisionExamplePrintsNoNote(t *testing.T) {
 	t.Parallel()

@@ -29,6 +29,7 @@ func TestMain(m *testing.M) { settletest.UnlessShort(m, settletest.Main) }
 // hostilePlaces puts a value wherever a value may stand. What it is there is
 // written to a file of out.
 const hostilePlaces = `name: hostile
+fail_fast: false
 vars:
   v: {type: string, required: true}
   line: {type: string, required: true}

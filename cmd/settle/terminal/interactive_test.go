@@ -152,7 +152,7 @@ func TestCtrlZAndFg(t *testing.T) {
 // The shell takes the terminal for a group of its own, and ignores TERM. The rest of settle's pipeline has to survive.
 func TestTimeoutEndsAShellAndRestoresTheTerminal(t *testing.T) {
 	d := startDesk(t, `
-- shell: {command: 'stty raw -echo; env -i sleep 600 & echo $! >child; exec sh -i', interactive: true, timeout: 3s}
+- shell: {command: 'stty raw -echo; env -i sleep 600 & echo $! >child; exec sh -i', interactive: true, timeout: 3s, ignore_failure: true}
 - next: {command: 'echo prompt; read -r word; echo "$word" >got', interactive: true}`)
 	d.runs("stty -g >before; settle apply --grace 100ms -o json | cat >report; stty -g >after")
 	d.sees("\nprompt")

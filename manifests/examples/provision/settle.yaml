@@ -17,7 +17,7 @@ resources:
           helper: ./helper.sh
           features: [pki]
           directory: work/etc/choria
-          on_shutdown: touch work/stopped # stands in for systemctl disable --now choria-server
+          on_shutdown: touch work/stopped  # stands in for systemctl disable --now choria-server
           inventory:
             facts: {role: web, rack: 12}
           require: exec#ca

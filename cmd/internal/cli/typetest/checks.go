@@ -98,7 +98,7 @@ func (p *Place) checkHandMade() {
 
 // checkGuards gives every resource a failing `onlyif`, and expects no changes.
 func (p *Place) checkGuards() {
-	p.writeManifest(guardedManifest, p.Resources, p.formatDefaults(`onlyif: "false"`))
+	p.writeManifest(guardedManifest, p.Resources, p.formatDefaults(`onlyif: "false", on_refresh: check`))
 	for _, r := range p.Settle(exit.OK, "apply --no-state "+guardedManifest).Resources {
 		if r.Status != model.Stable {
 			p.fail("%s is %s although its guard says no", r.ID, r.Status)
