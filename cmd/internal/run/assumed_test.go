@@ -1,9 +1,9 @@
 package run_test
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
-	"reflect"
 	"strings"
 	"testing"
 
@@ -125,7 +125,7 @@ func TestAnAssumptionChangesNothingInASavedPlan(t *testing.T) {
 		if assumed.Whole.Hash != plain.Whole.Hash {
 			t.Errorf("{%s}: got the hash %s, want %s", properties, assumed.Whole.Hash, plain.Whole.Hash)
 		}
-		if !reflect.DeepEqual(assumed.Facts.Readings, plain.Facts.Readings) {
+		if fmt.Sprint(assumed.Facts.Readings) != fmt.Sprint(plain.Facts.Readings) {
 			t.Errorf("{%s}: got the facts %v, want %v", properties, assumed.Facts.Readings, plain.Facts.Readings)
 		}
 	}

@@ -62,8 +62,10 @@ var buildEvents = []struct{ name, event, check, want string }{
 	{"text with the commit", `echo a >rev; rule_project out 'out: in\n\tcat in rev >out\n'; apply; echo b >rev; make -B`, `grep b out`, isRefused},
 	{"second checkout", `c_project; cp -R . ../other; apply; (cd ../other; apply)`, `prints 1`, isRight},
 	{"text with the path", `rule_project out 'out: in\n\tpwd >out\n'; cp -R . ../other; apply; (cd ../other; apply)`, `grep work$ out`, isRight},
-	{"edit in a copy", `rule_project out 'out: in\n\tcp in out\n'; cp -R . ../other; (cd ../other; apply); cp ../other/out .; apply; echo x >out`,
-		`grep x out`, isRefused},
+	{
+		"edit in a copy", `rule_project out 'out: in\n\tcp in out\n'; cp -R . ../other; (cd ../other; apply); cp ../other/out .; apply; echo x >out`,
+		`grep x out`, isRefused,
+	},
 	{"debug build", `c_project; apply; make -B DEBUG=1`, `prints 1`, isRight},
 	{"debug build and an edit", `c_project; apply; make -B DEBUG=1; tick; edit 2`, `prints 2`, isRight},
 	{"debug build with undeclared objects", `c_project '[out/app, out/gen]'; apply; make -B DEBUG=1; tick`, `prints 1`, isWrong},

@@ -79,7 +79,7 @@ func (l *loop) listLater(resources []model.Resource) (ids []string) {
 	isMatch := func(p fileset.Pattern) bool { return p.HasExtension() && l.Matches(p.Base) }
 	for n := range resources {
 		r := &resources[n]
-		isLater := r.Pos.File == l.NamePos.File && r.Pos.Line > l.NamePos.Line
+		isLater := r.File == l.NamePos.File && r.Line > l.NamePos.Line
 		if isLater && r.Footprint.Generates != nil && slices.ContainsFunc(r.Footprint.Generates.Include, isMatch) {
 			ids = append(ids, r.ID())
 		}

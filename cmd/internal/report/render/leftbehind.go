@@ -37,34 +37,39 @@ func leftBehindNotes(r *model.Report) (notes []model.Problem) {
 		reasons = nil
 	}
 	for _, key := range reasons {
-		list, reason := byReason[key], key.Kept
-		names := nameLeftBehind(list)
-		ref := "REF"
-		if !slices.ContainsFunc(list, func(l model.LeftBehind) bool { return l.ID != list[0].ID }) {
-			ref = shelltext.Quote(list[0].ID)
-		}
-		advice := model.Advice{Message: "left behind: " + model.ListPaths(names), Suggestion: "remove with --prune, or keep with settle forget " + ref}
-		if reason != "" {
-			advice = model.Advice{Message: "left behind: " + model.ListPaths(names) + ": " + reason, Suggestion: "settle forget " + ref + " keeps it for good, and ends this note"}
-		}
-		if key.isOfAccess {
-			advice.Suggestion = adviseOnAccess(list, reason == "")
-		}
-		if key.Moved { // no `settle forget`: a still declared resource would apply again
-			advice.Suggestion = "remove it when nothing uses it any more, or give its resource keep: true"
-		}
-		if key.InvalidType {
-			advice.Suggestion = "pruning goes on when the type is repaired"
-		}
-		if key.WaitsFor != "" {
-			advice = model.Advice{Message: "the removal waits until " + key.WaitsFor + " succeeds: " + model.ListPaths(names), Suggestion: "--prune-now removes without waiting"}
-		}
-		notes = append(notes, model.Problem{Advice: advice, Note: true})
+		notes = append(notes, model.Problem{Advice: adviseOnLeftBehind(key, byReason[key]), Note: true})
 	}
 	if r.Backup != nil && !isBackupNamed(r) {
 		notes = append(notes, noteBackup(r.Run, r.Backup))
 	}
 	return notes
+}
+
+// adviseOnLeftBehind returns the note for the objects that were left behind for one reason.
+func adviseOnLeftBehind(key leftReason, list []model.LeftBehind) model.Advice {
+	reason := key.Kept
+	names := nameLeftBehind(list)
+	ref := "REF"
+	if !slices.ContainsFunc(list, func(l model.LeftBehind) bool { return l.ID != list[0].ID }) {
+		ref = shelltext.Quote(list[0].ID)
+	}
+	advice := model.Advice{Message: "left behind: " + model.ListPaths(names), Suggestion: "remove with --prune, or keep with settle forget " + ref}
+	if reason != "" {
+		advice = model.Advice{Message: "left behind: " + model.ListPaths(names) + ": " + reason, Suggestion: "settle forget " + ref + " keeps it for good, and ends this note"}
+	}
+	if key.isOfAccess {
+		advice.Suggestion = adviseOnAccess(list, reason == "")
+	}
+	if key.Moved { // no `settle forget`: a still declared resource would apply again
+		advice.Suggestion = "remove it when nothing uses it any more, or give its resource keep: true"
+	}
+	if key.InvalidType {
+		advice.Suggestion = "pruning goes on when the type is repaired"
+	}
+	if key.WaitsFor != "" {
+		advice = model.Advice{Message: "the removal waits until " + key.WaitsFor + " succeeds: " + model.ListPaths(names), Suggestion: "--prune-now removes without waiting"}
+	}
+	return advice
 }
 
 // isBackupNamed reports whether the notes of the resources already give a `settle restore` for the run's backup. A command or
