@@ -20,8 +20,17 @@ const maxEvaluations = 20
 // FileLoops returns the loops that have called files() so far.
 func (e *Env) FileLoops() *fileloops.Set { return &e.matcher().loops }
 
-// DeclareOutput makes later calls of files() list the absolute path of a file that a command generates.
-func (e *Env) DeclareOutput(file string) { e.matcher().outputs = append(e.matcher().outputs, file) }
+// declaredOutput is a file that a command generates.
+type declaredOutput struct {
+	path        string // absolute
+	isOnRequest bool
+}
+
+// DeclareOutput makes later calls of files() list the absolute path of a file that a command generates. If the command has
+// `on_request`, only loops with `on_request` list the file, because an apply does not write it.
+func (e *Env) DeclareOutput(file string, isOnRequest bool) {
+	e.matcher().outputs = append(e.matcher().outputs, declaredOutput{file, isOnRequest})
+}
 
 // listPlanned returns the declared outputs below dir that are not among the existing files, and are not known to be
 // directories. Both lists are relative to dir.
@@ -29,7 +38,7 @@ func (m *globMatcher) listPlanned(dir string, existing []string) []string {
 	var names []string
 	prefix := strings.TrimSuffix(dir, "/") + "/"
 	for _, output := range m.outputs {
-		if name, isBelow := strings.CutPrefix(output, prefix); isBelow {
+		if name, isBelow := strings.CutPrefix(output.path, prefix); isBelow && (m.isOnRequest || !output.isOnRequest) {
 			names = append(names, name)
 		}
 	}

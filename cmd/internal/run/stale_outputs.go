@@ -14,7 +14,6 @@ import (
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/files"
 	"github.com/settle-cm/settle/providers/inputs"
-	"github.com/settle-cm/settle/providers/journal"
 )
 
 // This file applies the property `prune` of loops over files() to the outputs that package stale finds.
@@ -35,7 +34,7 @@ func (j *Request) hideStaleOutputs(ctx context.Context, l *scope.Project) *model
 	hidden := map[string]bool{}
 	for l.Refused == nil {
 		needsReload := false
-		for _, path := range stale.ListPruned(stale.Find(ctx, l.Whole, memory, journal.Key(store.Dir)(false))) {
+		for _, path := range stale.ListPruned(stale.Find(ctx, l.Whole, memory, store.Dir)) {
 			isListed := slices.ContainsFunc(l.Whole.FileLoops, func(loop model.FileLoop) bool { return loop.Matches(path) })
 			needsReload = needsReload || isListed && !hidden[path]
 			hidden[path] = true
@@ -49,7 +48,7 @@ func (j *Request) hideStaleOutputs(ctx context.Context, l *scope.Project) *model
 	return l.Whole
 }
 
-// findStale returns the former items of the loops that still have outputs.
+// findStale returns the former items of the loops.
 func (r *run) findStale(ctx context.Context) []stale.Command {
 	if r.l.Whole.Identity == "" || r.NoState || !stale.HasLoops(r.l.Whole) {
 		return nil
@@ -58,13 +57,13 @@ func (r *run) findStale(ctx context.Context) []stale.Command {
 	if r.state.isUnlocked {
 		dir = r.state.location.Dir
 	}
-	found := stale.Find(ctx, r.l.Whole, r.l.InputFiles, journal.Key(dir)(false))
-	return slices.DeleteFunc(found, func(c stale.Command) bool { return len(c.Outputs) == 0 })
+	return stale.Find(ctx, r.l.Whole, r.l.InputFiles, dir)
 }
 
 // admitStaleOutputs refuses a run that would read a stale output which it does not remove, unless the loop has `prune: false`.
 func (r *run) admitStaleOutputs(ctx context.Context) *exit.Refusal {
-	if r.stale = r.findStale(ctx); len(r.stale) == 0 {
+	r.stale = slices.DeleteFunc(r.findStale(ctx), func(c stale.Command) bool { return len(c.Outputs) == 0 })
+	if len(r.stale) == 0 {
 		return nil
 	}
 	readers := stale.NewReaders(r.l.Manifest)
@@ -143,17 +142,32 @@ func (r *run) noteUndecidedOutputs() (isStale map[string]bool) {
 	return isStale
 }
 
-// recordLoops stores the loop of each command. It returns the former items that a later run has to decide about or to remove.
+// saveLoopItems writes new items to the state before any command starts, so that their outputs are known after a kill.
+func (r *run) saveLoopItems() error {
+	if r.Mode != mode.Apply || r.state.locked == nil || !stale.HasLoops(r.l.Whole) {
+		return nil
+	}
+	r.recorded = r.l.Whole
+	if stale.Record(r.l.Whole, r.l.InputFiles); !r.l.InputFiles.HasChanged() {
+		return nil
+	}
+	return r.state.saveInputs(r.l, r.l.InputFiles.ListCommands())
+}
+
+// recordLoops stores the items that facts have added since saveLoopItems. It returns the former items that a later run has to
+// decide about or to remove, and forgets the others, so that a new file at the same path stays.
 func (r *run) recordLoops(ctx context.Context) (pending []string) {
 	if r.state.locked == nil || !stale.HasLoops(r.l.Whole) {
 		return nil
 	}
-	stale.Record(r.l.Whole, r.l.InputFiles)
+	if r.recorded != r.l.Whole {
+		stale.Record(r.l.Whole, r.l.InputFiles)
+	}
 	for _, c := range r.findStale(context.WithoutCancel(ctx)) { // an earlier step of a task may have deleted a source
-		if c.Prune == nil || *c.Prune {
+		if len(c.Outputs) > 0 && (c.Prune == nil || *c.Prune) {
 			pending = append(pending, c.ID)
 		} else {
-			r.l.InputFiles.SaveLoop(c.ID, "")
+			r.l.InputFiles.ForgetLoopItem(c.ID)
 		}
 	}
 	return pending

@@ -1,7 +1,7 @@
 // Package stale finds the outputs that remain after their source has left a loop over files(), such as the object of a deleted
 // C file, and the resources that would still read them. Package run calls it, and removes the files or refuses the run.
 //
-// Start with [Find]. The state has the loop of each item, from [Record].
+// Start with [Find]. The state has the declaration of each item, from [Record].
 package stale
 
 import (
@@ -10,10 +10,12 @@ import (
 	"io/fs"
 	"maps"
 	"os"
+	"path/filepath"
 	"slices"
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/inputs"
+	"github.com/settle-cm/settle/providers/journal"
 )
 
 // Command is a former item of a loop over files().
@@ -21,7 +23,7 @@ type Command struct {
 	ID      string
 	Loop    *model.FileLoop
 	Prune   *bool    // from its loop, or from the loop that has generated its source; nil if neither has the property
-	Outputs []string // absolute; unchanged since its last success, and claimed by no resource
+	Outputs []string // absolute; the existing files under its `generates` that no resource claims
 }
 
 // IsPruned reports whether the outputs are to be removed.
@@ -32,15 +34,21 @@ func HasLoops(m *model.Manifest) bool {
 	return slices.ContainsFunc(m.FileLoops, func(l model.FileLoop) bool { return l.Ref.Type == "exec" })
 }
 
-// Record stores the loop of each declared command with `generates`.
+// Record stores the declaration of each enabled item with `generates`. A disabled item keeps its previous declaration.
 func Record(m *model.Manifest, memory *inputs.Memory) {
 	names := map[model.Pos]string{}
 	for _, loop := range m.FileLoops {
 		names[loop.NamePos] = loop.Name
 	}
 	for n := range m.Resources {
-		if r := &m.Resources[n]; r.Footprint.Generates != nil {
-			memory.SaveLoop(r.ID(), names[r.Pos])
+		r := &m.Resources[n]
+		if r.Footprint.Generates == nil || r.Footprint.Command == nil {
+			continue
+		}
+		if name := names[r.Pos]; name == "" {
+			memory.ForgetLoopItem(r.ID())
+		} else if !r.IsDisabled() {
+			memory.SaveLoopItem(r.ID(), name, r.Footprint.LoopValue, r.Footprint.Command)
 		}
 	}
 }
@@ -53,9 +61,9 @@ type finder struct {
 }
 
 // Find returns the former items of the manifest's loops. An item that has read a pruned output follows the item that has
-// written it. key is the key of the state directory.
-func Find(ctx context.Context, m *model.Manifest, memory *inputs.Memory, key []byte) (found []Command) {
-	loops := memory.ListLoops()
+// written it.
+func Find(ctx context.Context, m *model.Manifest, memory *inputs.Memory, stateDir string) (found []Command) {
+	loops := memory.ListLoopItems()
 	for n := 0; len(loops) > 0 && n < len(m.Resources); n++ {
 		delete(loops, m.Resources[n].ID())
 	}
@@ -63,15 +71,19 @@ func Find(ctx context.Context, m *model.Manifest, memory *inputs.Memory, key []b
 		return nil
 	}
 	f, claims := finder{m, memory, map[string]bool{}}, ListClaims(m)
-	decided := map[string]Command{}
+	decided, key := map[string]Command{}, journal.Key(stateDir)(false)
 	for count := -1; count < len(f.pruned); { // one round for each stage
 		count = len(f.pruned)
 		for _, id := range slices.Sorted(maps.Keys(loops)) {
-			c, hasLeft := f.decide(id, loops[id])
+			item := memory.ReadLoopItem(id)
+			c, hasLeft := f.decide(id, &item)
 			if !hasLeft {
 				continue
 			}
-			c.Outputs = slices.DeleteFunc(memory.ListOutputs(ctx, id, key), claims.Cover)
+			// The last success may have had another `generates`.
+			paths := slices.Concat(item.ListExisting(ctx, stateDir), memory.ListOutputs(ctx, id, key))
+			slices.Sort(paths)
+			c.Outputs = slices.DeleteFunc(slices.Compact(paths), claims.Cover)
 			if decided[id] = c; c.IsPruned() {
 				found = append(found, c)
 				f.markPruned(c.Outputs)
@@ -92,17 +104,21 @@ func (f *finder) markPruned(paths []string) {
 	}
 }
 
-// decide returns the command without its outputs, if its source has left a loop with this name. An undeclared command may
+// decide returns the command without its outputs, if its source has left the loop of item. An undeclared command may
 // instead belong to another --var, so its source must be gone, unless the loop depends on no such value.
-func (f *finder) decide(id, name string) (c Command, hasLeft bool) {
+func (f *finder) decide(id string, item *inputs.LoopItem) (c Command, hasLeft bool) {
 	read := f.memory.ListInputs(id)
 	isFixed := true
 	for n := range f.m.FileLoops {
 		loop := &f.m.FileLoops[n]
-		if loop.Name != name || loop.Ref.Type != "exec" {
+		if loop.Name != item.Loop || loop.Ref.Type != "exec" {
 			continue
 		}
-		sources := slices.DeleteFunc(slices.Clone(read), func(path string) bool { return !loop.Matches(path) })
+		sources := slices.Clone(read)
+		if len(read) == 0 && item.Value != "" { // it has never succeeded
+			sources = append(sources, filepath.Join(loop.Dir, item.Value))
+		}
+		sources = slices.DeleteFunc(sources, func(path string) bool { return !loop.Matches(path) })
 		isFixed = isFixed && loop.IsFixed && (c.Loop == nil || c.Loop.Pos == loop.Pos) // a file may be decoded twice
 		c = Command{ID: id, Loop: loop, Prune: loop.Prune}
 		if slices.ContainsFunc(sources, func(path string) bool { return f.pruned[path] }) {
