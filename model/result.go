@@ -13,7 +13,8 @@ type Result struct {
 	RefreshedBy []string // ids of the publishers that refreshed it
 	RootCause   string   // id of the failure that a skip goes back to
 	PassesOn    string   // of a closer that ran despite a failure: that failure's id, which blocks its dependents
-	IsStopped   bool     // it, or a dependency, is a command that was skipped after a failure on which it does not depend
+	IsStopped   bool     // it, or a dependency, was skipped after a failure on which it does not depend
+	IsWorkLeft  bool     // it was stopped itself although it had work, and has no ignore_failure
 	Guards      []GuardResult
 	ProcessEnd
 	Attempts int
@@ -71,6 +72,10 @@ type ProcessEnd struct {
 	Output    string
 	Truncated bool // the output is not complete
 }
+
+// CountsAsFailed reports whether the resource has failed without ignore_failure, or was stopped although it had work. In
+// both cases, a later step must not rely on that work.
+func (o *Result) CountsAsFailed() bool { return o.Status == Failed && !o.Ignored || o.IsWorkLeft }
 
 // Warn adds a warning of this run.
 func (r *Result) Warn(message string) { r.Warnings = append(r.Warnings, message) }

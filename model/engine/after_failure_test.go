@@ -35,6 +35,13 @@ func TestCommandsAfterAFailure(t *testing.T) {
 	partial.resource.HasUnselectedPublisher = true
 	badFile := conf
 	badFile.runErr = errScripted
+	configTest, reload, service := dueCommand("configtest"), refreshOnlyCommand("reload", "conf"), scripted{name: "web", decision: decidesToAct}
+	configTest.require = "conf"
+	service.subscribe, service.resource.Footprint.Refresh = "conf", &model.Subject{}
+	idleTest, ignoredTest, idleConf, badDependent := configTest, configTest, conf, scriptedFile("other", "/other")
+	idleTest.decision, idleConf.decision = model.Decision{}, model.Decision{}
+	ignoredTest.resource.IgnoreFailure = true
+	badDependent.require, badDependent.runErr = "conf", errScripted
 	for _, row := range []struct {
 		name string
 		list []scripted
@@ -51,7 +58,15 @@ func TestCommandsAfterAFailure(t *testing.T) {
 		{"a refreshonly command without a publisher", []scripted{test, refreshOnlyCommand("deploy", "")}, "failed skipped"},
 		{"an instance without a failure goes on", []scripted{failingCommand("a", "", "r#a"), dueCommand("b", "r#b")}, "failed changed"},
 		{"an instance stops after a failure within it", []scripted{failingCommand("a", "", "r#a", "r#in"), dueCommand("b", "r#a")}, "failed skipped"},
-		{"an inner instance goes on", []scripted{failingCommand("a", "", "r#a"), dueCommand("b", "r#a", "r#in")}, "failed changed"},
+		{"an inner instance stops too", []scripted{failingCommand("a", "", "r#a"), dueCommand("b", "r#a", "r#in")}, "failed skipped"},
+		{"a reload of what a stopped command requires", []scripted{test, conf, configTest, reload}, "failed changed skipped skipped"},
+		{"a reload beside an up-to-date command", []scripted{test, conf, idleTest, reload}, "failed changed stable changed"},
+		{"a reload beside a stopped command that may fail", []scripted{test, conf, ignoredTest, reload}, "failed changed skipped changed"},
+		{"an unrelated service is refreshed", []scripted{test, conf, service}, "failed changed changed"},
+		{"a service beside a stopped command", []scripted{test, conf, configTest, service}, "failed changed skipped skipped"},
+		{"a service beside a failed command", []scripted{conf, failingCommand("test", "conf"), service}, "changed failed skipped"},
+		{"a service beside a failed file", []scripted{conf, badDependent, service}, "changed failed changed"},
+		{"a service without a refresh starts", []scripted{test, idleConf, configTest, service}, "failed stable skipped changed"},
 	} {
 		if got := walkScripted(t.Context(), row.list, model.Plan{}, engine.Options{StopsCommands: true}).statuses(); got != row.want {
 			t.Errorf("%s: got %q, want %q", row.name, got, row.want)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/mode"
+	"github.com/settle-cm/settle/cmd/internal/run/backup"
 	"github.com/settle-cm/settle/cmd/internal/run/scope"
 	"github.com/settle-cm/settle/cmd/internal/run/stale"
 	"github.com/settle-cm/settle/model"
@@ -120,6 +121,33 @@ func (r *run) pruneStaleOutputs(ctx context.Context) error {
 	r.l.InputFiles.Hide(nil) // a command may write such a path again
 	r.scope.Alert("moved to the backup, because the source has left its loop: "+names, "")
 	return nil
+}
+
+// putBackStaleOutputs restores the pruned outputs if a new item of their loop has not succeeded, because its source may be the
+// old source under a new name. The removal cannot simply wait, since a command with a wildcard would read the outputs. All
+// loops get their outputs back, because a later stage inherits `prune` through the outputs of an earlier stage.
+func (r *run) putBackStaleOutputs() {
+	paths := stale.ListPruned(r.stale)
+	if len(paths) == 0 || r.state.isUnlocked || r.Mode == mode.Plan {
+		return
+	}
+	id := stale.FindUnbuilt(r.l.Whole, r.l.InputFiles, r.stale, r.results)
+	if id == "" {
+		return
+	}
+	taken, err := backup.PutBack(r.backupDir(), paths)
+	if err != nil {
+		r.scope.Alert("cannot put a pruned output back: "+err.Error(), "settle restore lists the backups")
+		return
+	}
+	isTaken := map[string]bool{}
+	for _, path := range taken {
+		isTaken[path] = true
+	}
+	if paths = slices.DeleteFunc(paths, func(path string) bool { return isTaken[path] }); len(paths) > 0 {
+		backup.Drop(r.backupDir(), paths)
+		r.scope.Alert("put back until "+id+" has succeeded: "+joinNames(nameFiles(r.l.Whole.Dir, slices.Sorted(slices.Values(paths)))), "")
+	}
 }
 
 // noteUndecidedOutputs names the stale outputs of loops without `prune` in the run that drops the last states of their

@@ -146,3 +146,22 @@ func ListPruned(commands []Command) (paths []string) {
 	}
 	return paths
 }
+
+// FindUnbuilt returns the id of a new item that has failed or was skipped, in a loop with a pruned command, or "".
+func FindUnbuilt(m *model.Manifest, memory *inputs.Memory, commands []Command, results []model.Result) string {
+	isPruning, isBlocked := map[model.Pos]bool{}, map[string]bool{}
+	for i := range commands {
+		if commands[i].IsPruned() {
+			isPruning[commands[i].Loop.NamePos] = true
+		}
+	}
+	for n := range results {
+		isBlocked[results[n].ID] = results[n].Blocks()
+	}
+	for n := range m.Resources {
+		if r := &m.Resources[n]; isPruning[r.Pos] && isBlocked[r.ID()] && len(memory.ListInputs(r.ID())) == 0 {
+			return r.ID()
+		}
+	}
+	return ""
+}

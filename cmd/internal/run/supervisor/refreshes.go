@@ -35,6 +35,7 @@ func (s *Supervisor) WatchRefreshes(w engine.Watch) engine.Watch {
 	finished := w.Finished
 	w.Finished = func(n int, o *model.Result) {
 		s.refreshes.note(o)
+		s.holds.noteResult(o)
 		if o.Status == model.Changed && model.HasCause(o.Causes, model.CauseRefresh) {
 			s.run.NoteRefreshed(o.ID)
 		}

@@ -47,6 +47,14 @@ func (h *Hold) Review(o ReviewInput) (reason string) {
 // the retry, and after a failed change.
 func (h *Hold) EndsByRelease() bool { return h.Cause != nil && !h.IsSticky && !h.FollowsLockOut() }
 
+// FindStoppingFailure returns Cause.StoppedBy, or "" if the hold does not end by its release.
+func (h *Hold) FindStoppingFailure() string {
+	if !h.EndsByRelease() {
+		return ""
+	}
+	return h.Cause.StoppedBy
+}
+
 // reviewLockOut ends the hold of a lockout after any edit, if this run could detect the same lockout. The fix, such as a
 // missing account, rule or `notify`, need not be part of a held release.
 func (h *Hold) reviewLockOut(o ReviewInput) string {

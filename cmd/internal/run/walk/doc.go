@@ -27,6 +27,7 @@
 //	the further steps in a pass with removals             removal_steps.go
 //	why an object is kept, or its removal delayed         stay.go
 //	  which failures and guards delay a removal           failures.go
+//	  deleting files after a stopped command              stopped.go
 //	  which objects are in use                            use.go
 //	  the limit prune.max                                 limit.go
 //	expiring the accounts of removed users                accounts.go

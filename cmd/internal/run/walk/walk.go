@@ -53,6 +53,7 @@ type Walk struct {
 	crossNode sync.Mutex   // locked while a node stops, starts or restores another node's object
 
 	progress progress
+	stopped  stoppedCommands
 	handover handover
 	guards   guardResults
 	looks    recheckTracker
@@ -117,7 +118,7 @@ func (w *Walk) Run(ctx context.Context, stop error) (results []model.Result, err
 	opts.Act = abandonIfBlocked(w.act)
 	opts.Skips = func(t *engine.Task) bool { return w.skipHeld(t) != nil }
 	opts.WarningsFail = w.run.Strict
-	opts.Watch = w.trackResults(ctx, opts.Watch)
+	opts.Watch = w.trackStopped(w.trackResults(ctx, opts.Watch))
 	opts.Outcomes = &w.outcomes
 	plan := w.makePlan(w.opts.Memory, w.Schedule.Input.Done)
 	plan.Later = w.Schedule.ListLater()
