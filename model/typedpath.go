@@ -12,7 +12,7 @@ const (
 	// UsualVariable matches the variables that are no plausible part of a password, a hash or a linker option.
 	UsualVariable = `\$(?:HOME|USER|PWD|[A-Z_]*PATH)\b|\$\{(?:HOME|USER|PWD|[A-Z_]*PATH)\}`
 	// HomeInList matches ~/ at the start of a value, or of a directory in a list such as PATH. It does not match host:~/dir.
-	HomeInList = `^~/|^[/$.\x00]\S*:~/`
+	HomeInList = `^~/|^[/$.\x00]\S*:~/|^\S*:~/\S*:`
 )
 
 // FindUnexpanded returns a prefix of path that only a shell would expand, such as ~ or $HOME, or "" if there is none.

@@ -173,9 +173,19 @@ func (f *Fill) isPlain(text string) bool {
 // CheckComment is RefuseCut. If often is set, because such values often hold a "#", it also warns of an ordinary
 // comment right behind the value.
 func (r Reader) CheckComment(n *yaml.Node, often bool) {
-	if r.RefuseCut(n) || !often {
-		return
+	if !r.RefuseCut(n, false) && often {
+		r.warnOfComment(n)
 	}
+}
+
+// checkCommandComment is CheckComment for a command line.
+func (r Reader) checkCommandComment(n *yaml.Node) {
+	if !r.RefuseCut(n, true) {
+		r.warnOfComment(n)
+	}
+}
+
+func (r Reader) warnOfComment(n *yaml.Node) {
 	if comment := r.findComment(n); comment != "" {
 		p := r.Problem(r.File.Pos(n), fmt.Sprintf("the value ends before %q, which is a comment", strings.TrimSpace(comment)),
 			"quote the whole value if it is part of it, else put two spaces before the #")
@@ -185,16 +195,27 @@ func (r Reader) CheckComment(n *yaml.Node, often bool) {
 
 // RefuseCut refuses an unquoted value that YAML cuts at a # without a following space, as in "fixes bug #12", and reports
 // whether it has done so. It finds nothing in a node whose expressions are already replaced.
-func (r Reader) RefuseCut(n *yaml.Node) bool {
+func (r Reader) RefuseCut(n *yaml.Node, isCommand bool) bool {
 	comment := r.findComment(n)
 	if comment == "" || !hashInWord().MatchString(comment) {
 		return false
 	}
 	// The corrected value is in the message, because only the message is redacted for a sensitive resource.
 	message := fmt.Sprintf("the value %q is cut at the #, which begins a YAML comment", strings.TrimSpace(n.Value+comment))
-	r.Refuse(r.File.Pos(n), message, "write the value with these quotes, or put two spaces before a comment")
+	suggestion := `for a comment, put a space after the # and two before it; otherwise write the value with these quotes`
+	if isCommand && !hasOpenQuote(n.Value) { // YAML's quotes would not keep a shell from cutting it too
+		suggestion = `for a comment, put a space after the # and two before it; otherwise write \# for the #`
+	}
+	r.Refuse(r.File.Pos(n), message, suggestion)
 	return true
 }
+
+// hasOpenQuote reports whether a command line ends inside the quotes of a shell.
+func hasOpenQuote(line string) bool {
+	return strings.ContainsAny(quotedPart().ReplaceAllString(line, ""), `"'`)
+}
+
+var quotedPart = model.Pattern(`\\.|'[^']*'|"(?:\\.|[^"\\])*"`)
 
 func (r Reader) findComment(n *yaml.Node) string {
 	if n.Kind != yaml.ScalarNode || n.Style != 0 {

@@ -2,8 +2,6 @@ package shell
 
 import (
 	"cmp"
-	"slices"
-	"strconv"
 
 	"mvdan.cc/sh/v3/syntax"
 )
@@ -14,40 +12,57 @@ type fate int
 const (
 	reported  fate = iota // it becomes the status of the text, or the text fails anyway
 	lost                  // the next command overwrites it; only -e would notice a failure
-	handled               // a failure skips the rest of an && chain, or ends the text through ||
+	returned              // it becomes the status of a subshell or a function call, and that status is lost
+	handled               // the text reacts to a failure, as after !, && or ||
 	read                  // the next command reads it from $?
 	tested                // it selects a branch
-	discarded             // nothing can read it, as in an argument or before `|| true`
+	ignored               // nothing reads it, and the shell ignores -e, as before `|| true`
+	discarded             // nothing can read it, as in an argument
 	inList                // the command is in a list that has to run to its end; see RunsList
 )
 
 // inner returns the fate of a command that is not the last of its list, given the fate of the list.
 func (f fate) inner() fate {
 	switch f {
-	case reported, read:
+	case reported, returned, read:
 		return lost
-	case handled, tested: // the shell ignores -e here
-		return discarded
+	case handled, tested:
+		return ignored
 	}
 	return f
 }
 
+// enclosed returns the fate of the last command of a subshell or function, given the fate of the subshell or the call.
+func (f fate) enclosed() fate {
+	if f == lost {
+		return returned
+	}
+	return f
+}
+
+// counts reports whether a failure with this fate is meant to be treated as a failure.
+func (f fate) counts() bool { return f <= handled }
+
 // failures walks a syntax tree, and finds the first command and the first pipe that need an option, and the first exception
-// to each option.
+// to each option. Once the text has set an option itself, later commands neither need that option nor are an exception to it.
 type failures struct {
 	returns   []int
 	functions map[string]*syntax.Stmt // the bodies, by name
 	visited   map[functionCall]bool
-	depth     int // the number of substitutions around the current node
+	depth     int      // the number of substitutions around the current node
+	own       settings // at the current node
 
 	command, pipe         *syntax.Stmt
 	noErrexit, noPipefail Exception
+	ignored               *Conflict // the first command whose failure -e would miss
+	hasCheckedPipe        bool      // a pipe that needs pipefail runs while `set +e` is not in effect
 }
 
 // functionCall identifies a visit of a function's body. Each is made once, which bounds the work and ends a recursion.
 type functionCall struct {
 	name string
 	fate fate
+	own  settings
 }
 
 func (f *failures) visitFile(file *syntax.File) {
@@ -70,9 +85,9 @@ func (f *failures) visitFile(file *syntax.File) {
 }
 
 func (f *failures) visitFunction(name string, status fate) {
-	if call := (functionCall{name, status}); !f.visited[call] {
+	if call := (functionCall{name, status, f.own}); !f.visited[call] {
 		f.visited[call] = true
-		f.visit(f.functions[name], status)
+		f.visit(f.functions[name], status.enclosed())
 	}
 }
 
@@ -89,16 +104,38 @@ func (f *failures) visitList(list []*syntax.Stmt, last fate) {
 		case passesStatusOn(next):
 			f.visit(s, last)
 		case expands(f.findFirst(next), "PIPESTATUS"):
-			f.noErrexit = cmp.Or(f.noErrexit, newException(ReadsStatus, next))
+			f.excludeErrexit(ReadsStatus, next)
 			f.visit(s, tested)
 		case expands(f.findFirst(next), "?"):
-			f.noErrexit = cmp.Or(f.noErrexit, newException(ReadsStatus, next))
+			f.excludeErrexit(ReadsStatus, next)
 			f.visit(s, read)
 		case f.failsText(next) && last.inner() == lost:
 			f.visit(s, reported)
 		default:
+			if last.inner() == ignored && calls(s.Cmd, "cd") && f.own.errexit != off {
+				f.addIgnored(InTestedList, s)
+			}
 			f.visit(s, last.inner())
 		}
+	}
+}
+
+// visitSubshell is visitList for commands whose `set` has no effect after them.
+func (f *failures) visitSubshell(list []*syntax.Stmt, last fate) {
+	outer := f.own
+	f.visitList(list, last.enclosed())
+	f.own = outer
+}
+
+func (f *failures) excludeErrexit(cause Cause, node syntax.Node) {
+	if f.own.errexit == unset {
+		f.noErrexit = cmp.Or(f.noErrexit, newException(cause, node))
+	}
+}
+
+func (f *failures) addIgnored(cause Cause, s *syntax.Stmt) {
+	if f.ignored == nil {
+		f.ignored = newConflict(s, newException(cause, s), false)
 	}
 }
 
@@ -112,12 +149,18 @@ func (f *failures) visit(s *syntax.Stmt, status fate) {
 	case s.Background:
 		status = f.enterSubshell(s, discarded)
 	case s.Negated:
-		status = tested
+		status = handled
 	}
 	for _, redirect := range s.Redirs {
 		f.visitWords(redirect, discarded)
 	}
+	outer := f.own
 	f.visitCommand(s, status)
+	switch s.Cmd.(type) {
+	case *syntax.Block, *syntax.CallExpr:
+	default: // a `set` in a branch or a loop may not have run
+		f.own = outer
+	}
 }
 
 func (f *failures) visitCommand(s *syntax.Stmt, status fate) {
@@ -126,12 +169,12 @@ func (f *failures) visitCommand(s *syntax.Stmt, status fate) {
 	case *syntax.Block:
 		f.visitList(cmd.Stmts, status)
 	case *syntax.Subshell:
-		f.visitList(cmd.Stmts, status)
+		f.visitSubshell(cmd.Stmts, status)
 	case *syntax.BinaryCmd:
 		f.visitBinary(s, cmd, status)
 	case *syntax.IfClause:
 		for branch := cmd; branch != nil; branch = branch.Else {
-			f.visitList(branch.Cond, tested)
+			f.visitList(branch.Cond, f.judgeCondition(branch))
 			f.visitList(branch.Then, status)
 		}
 	case *syntax.WhileClause:
@@ -160,9 +203,12 @@ func (f *failures) visitSimple(s *syntax.Stmt, status fate) {
 		return
 	}
 	f.visitWords(s.Cmd, discarded)
-	if program, _ := splitCall(s.Cmd); f.functions[program] != nil {
+	switch program, args := splitCall(s.Cmd); {
+	case f.functions[program] != nil:
 		f.visitFunction(program, status)
-	} else if status == lost && mayFail(s) {
+	case program == "set":
+		f.own.add(args)
+	case status.enclosed() == returned && f.own.errexit == unset && mayFail(s):
 		f.command = cmp.Or(f.command, s)
 	}
 }
@@ -180,7 +226,7 @@ func (f *failures) visitWords(node syntax.Node, status fate) {
 			return true
 		}
 		f.depth++
-		f.visitList(list, f.enterSubshell(node, status))
+		f.visitSubshell(list, f.enterSubshell(node, status))
 		f.depth--
 		return false
 	})
@@ -199,7 +245,7 @@ func (f *failures) enterSubshell(node syntax.Node, status fate) fate {
 	if !runsSeveral {
 		return status
 	}
-	f.noErrexit = cmp.Or(f.noErrexit, newException(RunsList, node))
+	f.excludeErrexit(RunsList, node)
 	return inList
 }
 
@@ -208,50 +254,22 @@ func (f *failures) visitBinary(s *syntax.Stmt, cmd *syntax.BinaryCmd, status fat
 		f.visitPipe(s, members, status)
 		return
 	}
-	left := tested
-	switch {
+	if status == lost && f.own.errexit == unset && f.hidesFailure(cmd) {
+		f.addIgnored(PrecedesAnd, s)
+	}
+	left := handled
+	switch isOr := cmd.Op == syntax.OrStmt; {
 	case status == inList:
 		left = inList
-	case cmd.Op == syntax.OrStmt && calls(cmd.Y.Cmd, "true", ":"):
-		left = discarded
-	case status == tested, status == discarded:
-	case cmd.Op == syntax.AndStmt, f.failsText(cmd.Y):
-		left = handled
+	case isOr && calls(cmd.Y.Cmd, "true", ":"):
+		left = ignored
+	case status == tested, status == ignored, status == discarded:
+		left = tested
+	case isOr && onlyPrints(cmd.Y): // a default value
+		left = tested
 	}
 	f.visit(cmd.X, left)
 	f.visit(cmd.Y, status)
-}
-
-func (f *failures) visitPipe(s *syntax.Stmt, members []*syntax.Stmt, status fate) {
-	cause := findPipeException(members)
-	last := len(members) - 1
-	for _, writer := range members[:last] {
-		inner := f.enterSubshell(writer, discarded)
-		if inner == inList {
-			cause = cmp.Or(cause, PipesList)
-		}
-		f.visit(writer, inner)
-	}
-	f.visit(members[last], status)
-	isPrinted := last == 1 && onlyPrints(members[0])
-	switch {
-	case status == discarded, isPrinted && f.depth > 0: // the reader in $(echo "$x" | cut -f 1) always reads
-		return
-	case status == inList:
-		cause = cmp.Or(cause, PipesList)
-	case status == tested:
-		cause = TestsPipe
-	case isPrinted:
-		cause = FeedsAnswer
-	case cause == 0:
-		f.pipe = cmp.Or(f.pipe, s)
-		if status == read { // $? misses the failure of a writer, but pipefail would silently select another branch
-			cause = ReadsStatus
-		}
-	}
-	if cause != 0 {
-		f.noPipefail = cmp.Or(f.noPipefail, newException(cause, s))
-	}
 }
 
 // findFirst returns the part of a statement that the shell expands first, when $? is still the status of the previous statement.
@@ -287,47 +305,4 @@ func (f *failures) findFirst(s *syntax.Stmt) syntax.Node {
 		s = list[0]
 	}
 	return s
-}
-
-// passesStatusOn reports whether s is `exit $?`, `return $?`, or one of them without an argument.
-func passesStatusOn(s *syntax.Stmt) bool {
-	program, args := splitCall(s.Cmd)
-	return (program == "exit" || program == "return") && (len(args) == 0 || expands(s, "?"))
-}
-
-// failsText reports whether s ends with an `exit` or `return` that reports a failure.
-func (f *failures) failsText(s *syntax.Stmt) bool {
-	if block, ok := s.Cmd.(*syntax.Block); ok && len(block.Stmts) > 0 {
-		return f.failsText(block.Stmts[len(block.Stmts)-1])
-	}
-	program, args := splitCall(s.Cmd)
-	if program != "exit" && program != "return" {
-		return false
-	}
-	if passesStatusOn(s) {
-		return true
-	}
-	code, err := strconv.Atoi(args[0])
-	return err == nil && code != 0 && !slices.Contains(f.returns, code)
-}
-
-// harmless are the commands whose failure no text has to test.
-var harmless = []string{
-	":", "break", "continue", "echo", "exit", "export", "local", "printf", "readonly", "return", "set", "shift", "sleep", "trap",
-	"true", "umask", "unset",
-}
-
-// mayFail reports whether a simple command can fail in a way that matters. Any command that opens a file can.
-func mayFail(s *syntax.Stmt) bool {
-	opensFile := func(r *syntax.Redirect) bool {
-		isDescriptor := r.Op == syntax.DplOut || r.Op == syntax.DplIn
-		return !isDescriptor && r.Hdoc == nil && r.Word.Lit() != "/dev/null"
-	}
-	if slices.ContainsFunc(s.Redirs, opensFile) {
-		return true
-	}
-	_, isDeclaration := s.Cmd.(*syntax.DeclClause)
-	program, args := splitCall(s.Cmd)
-	isBareWait := program == "wait" && len(args) == 0
-	return !isDeclaration && !isBareWait && !slices.Contains(harmless, program)
 }

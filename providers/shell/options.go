@@ -16,16 +16,19 @@ type Options struct {
 // Cause is a reason to leave an option off, because the option would change a result without an error, or fail a correct text.
 type Cause int
 
-// The first three causes turn -e off, and all but RunsList turn pipefail off.
+// The first three causes turn -e off, and the next five, AcceptsCodes and ReadsStatus turn pipefail off. The last two turn
+// nothing off: they are the places where the shell itself ignores -e.
 const (
 	AcceptsCodes Cause = iota + 1 // an exit code other than 0 is a success, so a text that stopped halfway could succeed
 	ReadsStatus                   // a command reads the $? of the previous command
-	RunsList                      // a substitution, a background job or the writer of a pipe has several commands
+	RunsList                      // a substitution, a background job or the writer of a pipe has a list that has to run to its end
 	PipesList                     // a pipe is inside such a list, or has the list as a writer
-	TestsPipe                     // a pipe is a condition
+	TestsPipe                     // a pipe selects a branch, or a default value
 	FeedsAnswer                   // a pipe begins with yes or echo, and the reader may ignore its input
 	StopsReading                  // a pipe has a reader such as head
 	Searches                      // a pipe ends in grep or wc
+	PrecedesAnd                   // a failure only skips the rest of an && list, and the text goes on
+	InTestedList                  // a cd is in a list or function whose status is tested
 )
 
 // Exception is a Cause with its place.
@@ -34,7 +37,7 @@ type Exception struct {
 	Line  int // in the text, from 1; 0 for AcceptsCodes
 }
 
-// Conflict is a command or pipe that could fail unnoticed, because an Exception leaves an option off.
+// Conflict is a command or pipe that could fail unnoticed, because of an Exception.
 type Conflict struct {
 	Exception Exception
 	IsPipe    bool   // the option is pipefail, and not -e
@@ -43,7 +46,7 @@ type Conflict struct {
 }
 
 // ChooseOptions returns the options for a text, given the exit codes that mean success. It returns a Conflict if no options are
-// right for the whole text, and the text does not set the option in question itself. A text that cannot be parsed gets -e.
+// right for the whole text, and the text has not set the option in question by then. A text that cannot be parsed gets -e.
 func ChooseOptions(text string, returns []int) (Options, *Conflict) {
 	acceptsCodes := hasOtherCodes(returns)
 	file := parseText(text)
@@ -54,28 +57,29 @@ func ChooseOptions(text string, returns []int) (Options, *Conflict) {
 	if acceptsCodes {
 		f.noErrexit.Cause, f.noPipefail.Cause = AcceptsCodes, AcceptsCodes
 	}
+	f.own = readShebangSettings(text)
 	f.visitFile(file)
-	own := findSettings(text, file)
-	if own.clearsErrexit && !own.setsErrexit {
-		return Options{}, nil
+	beginsWithOwn := f.own.errexit != unset && f.command == nil
+	if beginsWithOwn && !f.hasCheckedPipe && !findSettings(text, file).setsErrexit { // set +e allows every failure
+		return Options{}, f.ignored
 	}
 	mayStopHalfway := contains(file, func(node syntax.Node) bool { return isList(node) || calls(node, ".", "source", "eval") })
 	options := Options{
-		Errexit:  mayStopHalfway && f.noErrexit.Cause == 0 && !own.clearsErrexit,
-		Pipefail: f.pipe != nil && f.noPipefail.Cause == 0 && !own.namesPipefail,
+		Errexit:  mayStopHalfway && f.noErrexit.Cause == 0 && !beginsWithOwn,
+		Pipefail: f.pipe != nil && f.noPipefail.Cause == 0,
 	}
-	return options, f.findConflict(own)
+	return options, f.findConflict()
 }
 
 // findConflict returns the first command or pipe that could fail unnoticed, because an exception rules out its option.
-func (f *failures) findConflict(own settings) *Conflict {
+func (f *failures) findConflict() *Conflict {
 	switch {
-	case f.command != nil && f.noErrexit.Cause != 0 && !own.setsErrexit:
+	case f.command != nil && f.noErrexit.Cause != 0:
 		return newConflict(f.command, f.noErrexit, false)
-	case f.pipe != nil && f.noPipefail.Cause != 0 && !own.namesPipefail:
+	case f.pipe != nil && f.noPipefail.Cause != 0:
 		return newConflict(f.pipe, f.noPipefail, true)
 	}
-	return nil
+	return f.ignored
 }
 
 // FindConflict returns the Conflict of ChooseOptions. It does not parse a text that lacks the characters of every exception,
@@ -85,7 +89,12 @@ func FindConflict(text string, returns []int) *Conflict {
 		return strings.Count(text, operator) > 2*strings.Count(text, operator+operator)
 	}
 	mayHaveException := hasOperator("|") || hasOperator("&") || strings.ContainsAny(text, "?(`")
-	if !mayHaveException && !hasOtherCodes(returns) && !strings.Contains(text, "PIPESTATUS") {
+	if strings.ContainsAny(strings.TrimSpace(text), ";\n") {
+		mayHaveException = mayHaveException || slices.ContainsFunc([]string{"&&", "cd", "PIPESTATUS"}, func(word string) bool {
+			return strings.Contains(text, word)
+		})
+	}
+	if !mayHaveException && !hasOtherCodes(returns) {
 		return nil
 	}
 	_, conflict := ChooseOptions(text, returns)
@@ -110,43 +119,4 @@ func newConflict(s *syntax.Stmt, exception Exception, isPipe bool) *Conflict {
 		return conflict.Program != ""
 	})
 	return conflict
-}
-
-// settings are the options that a text changes itself, with `set` or in its #! line.
-type settings struct {
-	setsErrexit, clearsErrexit bool
-	namesPipefail              bool // on or off
-}
-
-func findSettings(text string, file *syntax.File) (own settings) {
-	if shebang := ParseShebang(text); shebang != nil {
-		own.add(shebang[1:])
-	}
-	for node := range syntax.Preorder(file) {
-		if program, args := splitCall(node); program == "set" {
-			own.add(args)
-		}
-	}
-	return own
-}
-
-// add records the options among the arguments of `set` or of a shell.
-func (s *settings) add(args []string) {
-	for i, arg := range args {
-		if arg == "--" {
-			return
-		}
-		if strings.IndexAny(arg, "-+") != 0 || strings.HasPrefix(arg, "--") {
-			continue
-		}
-		name := ""
-		if strings.Contains(arg, "o") && i+1 < len(args) {
-			name = args[i+1]
-		}
-		s.namesPipefail = s.namesPipefail || name == "pipefail"
-		if strings.Contains(arg, "e") || name == "errexit" {
-			s.setsErrexit = s.setsErrexit || arg[0] == '-'
-			s.clearsErrexit = s.clearsErrexit || arg[0] == '+'
-		}
-	}
 }

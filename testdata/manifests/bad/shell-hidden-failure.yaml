@@ -12,6 +12,8 @@ resources:
           command: >
             # keep a copy
             cp data data.bak
+      - chain: {command: "cd build && make\nrm -f *.c"}
+      - checked: {command: "(cd build; rm -f *.c) || exit 1"}
       # These are valid.
       - tested: {command: "cd build || exit 2; diff a b", returns: [0, 1]}
       - own-shell: {command: "cd build; make; echo $?", shell: [/bin/sh, -c]}

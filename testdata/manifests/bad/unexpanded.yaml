@@ -17,6 +17,9 @@ resources:
       - build: {command: make, inputs: [$SRC/*.c, "!~/old"], generates: $PWD/out}
       - paths: {command: make, environment: ["PATH=/opt/bin:$PATH", GOPATH=$HOME/go, KUBECONFIG=~/.kube/config, "MANPATH=/usr/man:~/man"]}
       - text: {command: make, environment: {PASSWORD: se$HOME-cret, MIXED: "$HOME/${var.app}"}}
+      - braces: {command: "sudo mkdir -p out/{a,b}"}
+      - variable: {command: make, cwd: $app}
+      - lists: {command: make, environment: {PATH: "bin:~/bin:/usr/bin", LD_LIBRARY_PATH: "/opt/lib:$LD_LIBRARY_PATH"}}
   - file:
       - logs: {path: cache/*.log, ensure: absent}
       - /tmp/*.pid: {ensure: absent}

@@ -77,3 +77,15 @@ func describeInitial(o *model.ResourceReport) string {
 	outermost.To = cmp.Or(o.Brief.Parent, outermost.To) // a stored report has no Brief
 	return model.DescribeInitial(append(slices.DeleteFunc(slices.Clone(o.Causes), isParent), outermost))
 }
+
+// describeChosenShell returns the shell of a text that has failed by its exit code, and a hint if an option may be the cause.
+func describeChosenShell(o *model.ResourceReport) []string {
+	if o.Brief.Shell == "" || !o.Has(model.CauseExit) {
+		return nil
+	}
+	lines := []string{o.Brief.Shell}
+	if strings.Contains(o.Brief.Shell, " -e ") || strings.Contains(o.Brief.Shell, " pipefail ") {
+		lines = append(lines, `any failure stops the text; append "|| true" to a command that may fail`)
+	}
+	return lines
+}

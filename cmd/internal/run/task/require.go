@@ -171,7 +171,8 @@ func newRunOrder(m *model.Manifest, tail map[string]bool) runOrder {
 // swap has two items of one `require`: ahead runs first, although listed precedes it in the list.
 type swap struct {
 	listed, ahead *model.Resource
-	isInTail      bool // listed is concurrent, and starts last
+	isInTail      bool     // listed is concurrent, and starts last
+	sorted        []string // the ids of all items, in the order in which they run
 }
 
 func (o runOrder) findSwaps() (problems model.Problems) {
@@ -195,11 +196,23 @@ func (o runOrder) findSwap(r *model.Resource) *swap {
 		o.markUpstream(isNeeded, a)
 		for _, b := range items[i+1:] {
 			if o.position[a] > o.position[b] && !isNeeded[o.last[b]] && o.hasOrder(a, b) {
-				return &swap{listed: &o.m.Resources[a], ahead: &o.m.Resources[b], isInTail: o.position[a] == len(o.m.Order)}
+				return &swap{
+					listed: &o.m.Resources[a], ahead: &o.m.Resources[b], isInTail: o.position[a] == len(o.m.Order), sorted: o.sortRequired(r),
+				}
 			}
 		}
 	}
 	return nil
+}
+
+// sortRequired returns the ids under r's `require` in the order in which they run.
+func (o runOrder) sortRequired(r *model.Resource) (ids []string) {
+	edges := slices.DeleteFunc(slices.Clone(r.Upstream), func(e model.Edge) bool { return e.By != model.ByRequire })
+	slices.SortStableFunc(edges, func(a, b model.Edge) int { return o.position[a.On] - o.position[b.On] })
+	for _, e := range edges {
+		ids = append(ids, o.m.Resources[e.On].ID())
+	}
+	return ids
 }
 
 // hasOrder reports whether the order of two items matters: one has `on_request`, and they do not start together.
@@ -239,5 +252,5 @@ func (s *swap) describe(r *model.Resource) model.Problem {
 		remedy = "write the group with steps, or " + remedy
 	}
 	return newProblem(r, ahead+" would run before "+listed+", because "+reason,
-		"for the listed order, "+remedy+"; otherwise write require: ["+ahead+", "+listed+"]")
+		"for the listed order, "+remedy+"; otherwise write require: ["+strings.Join(s.sorted, ", ")+"]")
 }
