@@ -91,8 +91,7 @@ func (s *server) guardAuthority(r *contract.Reply, changes []change) error {
 		return nil
 	}
 	if !s.isTrusted(r.Certificate, r.CA) {
-		return errors.New("refusing to replace working credentials: the reply's ca does not trust the reply's certificate; " +
-			"let the helper sign with that ca, and return the whole chain in ca")
+		return errors.New("refusing to replace working credentials: the reply's ca does not trust the reply's certificate; " + adviceOnChain)
 	}
 	for _, name := range []string{caFile, certificateFile, keyFile} { // a restored certificate needs its key
 		if at := findReplaced(name); at >= 0 && changes[at].have.Kind != disk.Missing {
@@ -101,6 +100,33 @@ func (s *server) guardAuthority(r *contract.Reply, changes []change) error {
 	}
 	return nil
 }
+
+// checkTrust returns an error if the configuration names a missing CA, or if the server's CA has not signed its certificate.
+func (s *server) checkTrust(r *contract.Reply) error {
+	if r.Certificate != "" && findAuthorityExpiry(r.Certificate, r.CA).IsZero() {
+		return errors.New("the reply's ca does not trust the reply's certificate: the server cannot connect; " + adviceOnChain)
+	}
+	path, own := r.Configuration["plugin.security.file.ca"], filepath.Join(s.sslDir(r), caFile)
+	if r.Configuration["plugin.security.provider"] != "file" || !filepath.IsAbs(path) {
+		return nil
+	}
+	isOwn := filepath.Clean(path) == own
+	if isOwn && r.Certificate != "" { // the reply has the file, which a plan has not written
+		return nil
+	}
+	ca, isThere, err := s.readIfThere(path)
+	if err == nil && !isThere { // the server may be able to read a file that settle cannot
+		return fmt.Errorf("plugin.security.file.ca names %s, which is missing: the server cannot start; "+
+			"install that file, or let the helper return certificate and ca, and name %s", path, own)
+	}
+	certificate, _, _ := s.readIfThere(filepath.Join(s.sslDir(r), certificateFile)) // checkCertificate has read it
+	if isChecked := isOwn && isThere && s.features.PKI; isChecked && findAuthorityExpiry(certificate, ca).IsZero() {
+		return fmt.Errorf("%s does not trust the installed certificate: the server cannot connect; put the whole chain into that file", own)
+	}
+	return nil
+}
+
+const adviceOnChain = "let the helper sign with that ca, and return the whole chain in ca"
 
 // isTrusted reports whether a certificate has not expired, and chains to a part of ca that has not expired.
 func (s *server) isTrusted(certificate, ca string) bool {

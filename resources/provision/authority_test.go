@@ -245,3 +245,39 @@ func TestKeyWithoutACertificateFails(t *testing.T) {
 	s.want(s.apply(""), model.Failed, "the helper returns no certificate, and none is installed: the server cannot start; "+
 		"let the helper return certificate and ca with the key")
 }
+
+func TestFirstCertificateThatTheCADoesNotTrustFails(t *testing.T) {
+	s, mixedUp := newSite(t), newSigning(t)
+	mixedUp.Reply = map[string]any{"ca": newSigning(t).CACert}
+	s.signs(mixedUp)
+	for _, o := range []*model.Result{s.planWithHelper(withPKI), s.apply(withPKI), s.apply(withPKI)} {
+		s.want(o, model.Failed, "the reply's ca does not trust the reply's certificate: the server cannot connect…")
+	}
+}
+
+func TestConfiguredCA(t *testing.T) {
+	ca := newSigning(t)
+	for name, row := range map[string]struct{ provider, path, installed, failure string }{
+		"present":          {"file", "etc/ssl/ca.pem", ca.CACert, ""},
+		"missing":          {"file", "etc/ssl/ca.pem", "", "ca.pem, which is missing"},
+		"another file":     {"file", "other.pem", ca.CACert, "other.pem, which is missing"},
+		"another CA":       {"file", "etc/ssl/ca.pem", newSigning(t).CACert, "does not trust the installed certificate"},
+		"another provider": {"puppet", "other.pem", ca.CACert, ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newSite(t)
+			s.enroll(ca)
+			s.must(os.Remove(s.path("etc/ssl/ca.pem")))
+			if row.installed != "" {
+				s.write("etc/ssl/ca.pem", row.installed)
+			}
+			s.answers(`{"configuration": {"plugin.choria.server.provision": "false", "plugin.security.provider": "` + row.provider +
+				`", "plugin.security.file.ca": ` + strconv.Quote(s.path(row.path)) + `}}`)
+			for _, o := range []*model.Result{s.planWithHelper(withPKI), s.apply(withPKI)} {
+				if (o.Status == model.Failed) != (row.failure != "") || !strings.Contains(o.Reason, row.failure) {
+					t.Errorf("%s: %s", o.Status, o.Reason)
+				}
+			}
+		})
+	}
+}

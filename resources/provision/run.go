@@ -134,7 +134,7 @@ func (s *server) checkStart(a *answer) error {
 	if _, expired := s.checkAuthorityExpiry(a.reply); expired != nil {
 		return errors.New(expired[0])
 	}
-	return nil
+	return s.checkTrust(a.reply)
 }
 
 // Run asks the helper and carries out its answer.

@@ -45,8 +45,8 @@ func (j *judge) readCertificates(path, text string) []*x509.Certificate {
 	return certs
 }
 
-// checkAuthority warns of a certificate that the ca beside it did not sign. It is no
-// error, because the brokers may trust another ca.
+// checkAuthority warns of a certificate that the ca beside it did not sign. The resource
+// fails later, after it has compared the installed credentials.
 func (j *judge) checkAuthority(chain, authorities []*x509.Certificate) {
 	opts := x509.VerifyOptions{
 		Roots: x509.NewCertPool(), Intermediates: x509.NewCertPool(), KeyUsages: []x509.ExtKeyUsage{x509.ExtKeyUsageAny},
