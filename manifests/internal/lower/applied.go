@@ -2,6 +2,7 @@ package lower
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/settle-cm/settle/manifests/decode"
@@ -56,6 +57,8 @@ type appliedNames struct {
 	local   map[scopedRef][]string // the ids that a reference means in the file that declares its target
 	earlier map[string][]string    // the ids that a reference means in any other file, at the current section
 
+	contested map[model.Ref]bool // see findContested
+
 	followsApply bool // the current section comes after an applied file
 }
 
@@ -64,6 +67,7 @@ type appliedNames struct {
 func nameApplied(sections []decode.Section, parts [][]part) *appliedNames {
 	n := &appliedNames{
 		uses: map[model.Ref]int{}, objects: map[namedObject]string{}, local: map[scopedRef][]string{}, earlier: map[string][]string{},
+		contested: findContested(sections, parts),
 	}
 	for _, isApplied := range []bool{false, true} {
 		for i, s := range sections {
@@ -76,6 +80,39 @@ func nameApplied(sections []decode.Section, parts [][]part) *appliedNames {
 		}
 	}
 	return n
+}
+
+// findContested returns the names and aliases that several files give to different resources, if an `apply` with an alias
+// leads to one of these files. No applied file keeps such a name, or the order of the applies would decide which one does.
+func findContested(sections []decode.Section, parts [][]part) map[model.Ref]bool {
+	type declarer struct {
+		scope    *eval.Scope
+		object   object
+		isObject bool
+	}
+	first, isRepeated, isAliased := map[model.Ref]declarer{}, map[model.Ref]bool{}, map[model.Ref]bool{}
+	for i, s := range sections {
+		hasAlias := slices.ContainsFunc(s.Applied, func(by decode.Applier) bool { return len(by.Names) > 1 })
+		add := func(ref model.Ref, by declarer) {
+			isAliased[ref] = isAliased[ref] || hasAlias
+			other, isKnown := first[ref]
+			isShared := by.isObject && other.isObject && by.object == other.object
+			if !isKnown {
+				first[ref] = by
+			} else if other.scope != by.scope && !isShared {
+				isRepeated[ref] = true
+			}
+		}
+		for _, p := range parts[i] {
+			key, isObject := p.resource.identify()
+			add(p.resource.Ref, declarer{s.Scope, key, isObject})
+			if alias := p.resource.Get("alias"); alias != nil {
+				add(model.Ref{Type: p.resource.Type, Name: alias.Text}, declarer{scope: s.Scope})
+			}
+		}
+	}
+	maps.DeleteFunc(isRepeated, func(ref model.Ref, _ bool) bool { return !isAliased[ref] })
+	return isRepeated
 }
 
 // name sets the name and the alias of a declaration. If an earlier declaration has the same name for the same object, both
@@ -115,7 +152,7 @@ func (n *appliedNames) assign(s decode.Section, written model.Ref) string {
 	for _, by := range slices.Backward(s.Applied) {
 		label += by.Names[len(by.Names)-1] + "/"
 	}
-	if n.uses[ref] > 0 {
+	if n.uses[ref] > 0 || n.contested[ref] {
 		ref.Name = label + written.Name
 	}
 	if n.uses[ref]++; n.uses[ref] > 1 { // the same file again, without an alias
