@@ -81,3 +81,60 @@ func TestRemainsCompare(t *testing.T) {
 		}
 	}
 }
+
+func TestReplayKeepsFailedAttempts(t *testing.T) {
+	t.Parallel()
+	const id = "exec#a"
+	began, owe := Record{Kind: RecordBegan, Run: "1", ID: id}, Record{Kind: RecordOwed, ID: id, By: "exec#p"}
+	guarded := Record{Kind: RecordBegan, Run: "1", ID: id, IsGuarded: true}
+	failed := Record{Kind: RecordEnded, ID: id, End: EndFailed, Stamps: map[string]string{"x": "half"}, Absent: []string{"y"}}
+	stillDue := Record{Kind: RecordEnded, ID: id, End: EndFailed, IsStillDue: true}
+	left, restored := stampedPaths{"x": "half"}, stampedPaths{"x": "mine"}
+	for name, tt := range map[string]struct {
+		records             []Record
+		now                 stampedPaths
+		replaced, failedRun string
+	}{
+		"as the refresh left it":   {[]Record{owe, began, failed}, left, "", ""},
+		"restored":                 {[]Record{owe, began, failed}, restored, "x", ""},
+		"supplied":                 {[]Record{owe, began, failed}, stampedPaths{"y": "mine"}, "y", ""},
+		"another checkout's file":  {[]Record{owe, began, failed}, stampedPaths{"z": "mine"}, "", ""},
+		"a later refresh":          {[]Record{began, failed, owe}, restored, "", ""},
+		"the retry is killed":      {[]Record{owe, began, failed, began}, restored, "", ""},
+		"a guard may be satisfied": {[]Record{guarded, failed}, left, "", "1"},
+		"killed":                   {[]Record{guarded}, left, "", "1"},
+		"no guard is satisfied":    {[]Record{guarded, failed, guarded, stillDue}, left, "", ""},
+		"the retry succeeds":       {[]Record{owe, guarded, failed, guarded, {Kind: RecordEnded, ID: id, End: EndChanged}}, restored, "", ""},
+		"forgotten":                {[]Record{owe, guarded, failed, {Kind: RecordForget}}, restored, "", ""},
+	} {
+		r, replayed := &Resource{Ref: Ref{"exec", "a"}, Footprint: Footprint{Creates: tt.now}}, Replay(tt.records)
+		for _, memory := range []Memory{replayed, Replay(replayed.Records())} {
+			if replaced, run := memory.FindReplacement(r).Path, memory.FindFailedRun(r); replaced != tt.replaced || run != tt.failedRun {
+				t.Errorf("%s: got %q and %q, want %q and %q", name, replaced, run, tt.replaced, tt.failedRun)
+			}
+		}
+	}
+}
+
+func TestRealRefreshOutranksAssumedRefresh(t *testing.T) {
+	t.Parallel()
+	actual := Record{Kind: RecordBegan, ID: "exec#p", Subscribers: []string{"exec#a"}}
+	assumed := actual
+	assumed.IsAssumed = true
+	for name, tt := range map[string]struct {
+		records []Record
+		want    bool
+	}{
+		"assumed twice":    {[]Record{assumed, assumed}, true},
+		"real first":       {[]Record{actual, assumed}, false},
+		"real second":      {[]Record{assumed, actual}, false},
+		"real, but served": {[]Record{actual, {Kind: RecordRun}, {Kind: RecordSettled, ID: "exec#a"}, assumed}, true},
+	} {
+		replayed := Replay(tt.records)
+		for _, memory := range []Memory{replayed, Replay(replayed.Records())} {
+			if got := (&Ask{Owed: memory.Owed}).IsRefreshAssumed(); got != tt.want {
+				t.Errorf("%s: got %t", name, got)
+			}
+		}
+	}
+}

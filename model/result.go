@@ -31,6 +31,8 @@ type Result struct {
 	Began        bool      // its Run had an effect, also when it failed
 	Holds        bool      // as in Effect
 	Missing      bool      // creates was missing before it acted
+	IsAssumed    bool      // it acts only for a refresh that is due because the state was lost
+	IsStillDue   bool      // it has failed, and its guards would still let it run
 	Settles      bool      // a refresh was due and Check decided not to act: nothing is owed any more
 	Owes         bool      // an earlier attempt may have changed something: its subscribers are owed a refresh
 	Refreshes    Certainty // whether it refreshes its subscribers

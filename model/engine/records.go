@@ -29,7 +29,7 @@ func endRecords(run string, r *model.Resource, o *model.Result, absent []string,
 	case o.Status == model.Failed:
 		record.End = model.EndFailed
 	}
-	record.Absent, record.Stamps = absent, stamps
+	record.Absent, record.Stamps, record.IsStillDue = absent, stamps, o.IsStillDue
 	records := []model.Record{record}
 	if o.Owes {
 		for _, subscriber := range r.Subscribers {

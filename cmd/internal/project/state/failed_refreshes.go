@@ -28,7 +28,7 @@ func ListFailedRefreshes(whole *model.Manifest, replay func() model.Memory, resu
 			if !r.Footprint.IsRefreshOnly || !isStored && !hasFailed[r.ID()] {
 				continue
 			}
-			record := model.Record{Kind: model.RecordOwed, ID: owed.ID, By: owed.By, Run: owed.Since, HasFailed: true}
+			record := model.Record{Kind: model.RecordOwed, ID: owed.ID, By: owed.By, Run: owed.Since, HasFailed: true, IsAssumed: owed.IsAssumed}
 			if !isCompared[owed.By] {
 				isCompared[owed.By] = true
 				record.Subscribers = listIfChanged(subscribers[owed.By], stored.Subscribers[owed.By])
@@ -89,7 +89,7 @@ func moveFailedRefreshes(whole *model.Manifest, memory *model.Memory) []model.Re
 		if declared[o.ID] || !memory.FailedRefreshes.Commands[o.ID] || successors[o.By] == "" {
 			continue
 		}
-		moved = append(moved, model.Record{Kind: model.RecordOwed, ID: successors[o.By], By: o.By, Run: o.Since})
+		moved = append(moved, model.Record{Kind: model.RecordOwed, ID: successors[o.By], By: o.By, Run: o.Since, IsAssumed: o.IsAssumed})
 		if !isMoved[o.ID] {
 			isMoved[o.ID] = true
 			settled = append(settled, model.Record{Kind: model.RecordSettled, ID: o.ID})
@@ -100,7 +100,7 @@ func moveFailedRefreshes(whole *model.Manifest, memory *model.Memory) []model.Re
 	}
 	for _, o := range memory.Owed {
 		if isMoved[o.ID] && declared[o.By] && successors[o.By] == "" {
-			kept = append(kept, model.Record{Kind: model.RecordOwed, ID: o.ID, By: o.By, Run: o.Since})
+			kept = append(kept, model.Record{Kind: model.RecordOwed, ID: o.ID, By: o.By, Run: o.Since, IsAssumed: o.IsAssumed})
 		}
 	}
 	memory.Owed = slices.DeleteFunc(slices.Clone(memory.Owed), func(o model.OwedRefresh) bool { return isMoved[o.ID] })

@@ -15,13 +15,15 @@ type OwedRefresh struct {
 	Orphan   bool   `json:"orphan"`
 	Cleanup  bool   `json:"cleanup,omitempty"` // ID closes By
 	Now      string `json:"-"`                 // id of the resource that has this name as its alias
+	Replaced string `json:"-"`                 // as in Unfinished, unless the resource is listed there
 }
 
 // Unfinished is a resource whose creates a failed run left incomplete, as
 // `settle owed` shows it.
 type Unfinished struct {
-	ID, Run string
-	Orphan  bool // the manifest does not declare it
+	ID, Run  string
+	Orphan   bool   // the manifest does not declare it
+	Replaced string // model.Replacement.Path
 }
 
 // Owed returns the owed refreshes and unfinished resources of a manifest, for people. It wraps
@@ -45,6 +47,8 @@ func Owed(owed []OwedRefresh, unfinished []Unfinished, columns int) []byte {
 		}
 		to[d.ID] = nil
 		switch {
+		case d.Replaced != "":
+			note += describeReplaced(d.Replaced, d.ID)
 		case d.Now != "":
 			note += ", is now " + d.Now
 		case d.Orphan:
@@ -54,12 +58,20 @@ func Owed(owed []OwedRefresh, unfinished []Unfinished, columns int) []byte {
 	}
 	for _, u := range unfinished {
 		next := ": it runs again, even if its creates paths exist"
+		if u.Replaced != "" {
+			next = describeReplaced(u.Replaced, u.ID)
+		}
 		if u.Orphan {
 			next = "; it is gone from the manifest: settle forget " + shelltext.Quote(u.ID)
 		}
 		rows = append(rows, []string{u.ID, "unfinished", "by run " + u.Run + next})
 	}
 	return wrapLines(AlignColumns(rows), columns)
+}
+
+func describeReplaced(path, id string) string {
+	return ": it will fail, because " + path + " has changed since its last attempt; remove the file, or supply every path " +
+		"under creates and run settle forget " + shelltext.Quote(id)
 }
 
 // ListOwed lists owed refreshes in the order in which they were recorded, and
@@ -71,8 +83,10 @@ func ListOwed(m *model.Memory, manifest *model.Manifest, whole bool) ([]OwedRefr
 		r := &manifest.Resources[i]
 		names[r.AliasID()] = r.ID()
 	}
+	replaced := map[string]string{} // by id
 	for i := range manifest.Resources {
-		names[manifest.Resources[i].ID()] = manifest.Resources[i].ID()
+		r := &manifest.Resources[i]
+		names[r.ID()], replaced[r.ID()] = r.ID(), m.FindReplacement(r).Path
 	}
 	debts := []OwedRefresh{}
 	for _, d := range m.Owed {
@@ -81,12 +95,16 @@ func ListOwed(m *model.Memory, manifest *model.Manifest, whole bool) ([]OwedRefr
 		if there && id != d.ID {
 			debt.Now = id
 		}
+		if m.Unfinished[d.ID] == "" {
+			debt.Replaced = replaced[id]
+		}
 		debts = append(debts, debt)
 	}
 	var marks []Unfinished
 	for _, fact := range m.Records() {
 		if fact.Kind == model.RecordUnfinished {
-			marks = append(marks, Unfinished{ID: fact.ID, Run: fact.Run, Orphan: whole && names[fact.ID] == ""})
+			id := names[fact.ID]
+			marks = append(marks, Unfinished{ID: fact.ID, Run: fact.Run, Orphan: whole && id == "", Replaced: replaced[id]})
 		}
 	}
 	return debts, marks
