@@ -16,6 +16,8 @@ type Command struct {
 
 // Required is a command whose outputs count as inputs of a command that requires it.
 type Required struct {
-	ID string
-	*Command
+	ID      string
+	Dir     string     // as in Command
+	Items   []string   // the part of Command.Items that the `inputs` of the reader neither contain nor exclude
+	Exclude Exclusions // of the outputs, and of the reader's `inputs`
 }
