@@ -35,7 +35,8 @@ func TestCommandsAfterAFailure(t *testing.T) {
 	partial.resource.HasUnselectedPublisher = true
 	badFile := conf
 	badFile.runErr = errScripted
-	configTest, reload, service := dueCommand("configtest"), refreshOnlyCommand("reload", "conf"), scripted{name: "web", decision: decidesToAct}
+	configTest, reload := dueCommand("configtest"), refreshOnlyCommand("reload", "conf")
+	service := scripted{name: "web", decision: decidesToAct}
 	configTest.require = "conf"
 	service.subscribe, service.resource.Footprint.Refresh = "conf", &model.Subject{}
 	idleTest, ignoredTest, idleConf, badDependent := configTest, configTest, conf, scriptedFile("other", "/other")

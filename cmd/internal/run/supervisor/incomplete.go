@@ -80,5 +80,6 @@ func (s *Supervisor) resumeHolds() {
 }
 
 func (s *Supervisor) noteIncomplete(failure string) {
-	s.run.Alert("the rolled-back run was incomplete, because "+failure+" has failed", "correct that failure and apply; the hold then ends by itself")
+	s.run.Alert("the rolled-back run was incomplete, because "+failure+" has failed",
+		"correct that failure and apply; the hold then ends by itself")
 }
