@@ -87,19 +87,25 @@ func (s *server) listOwnPolicies(kind policyKind, a *answer) (paths []string, er
 	a.needsRecord = a.needsRecord || isRequested || len(entries) > 0
 	for _, entry := range entries {
 		path := filepath.Join(kind.dir, entry.Name())
-		have, err := s.w.Disk.Look(path)
-		if err != nil || have.Kind != disk.Regular || !strings.HasSuffix(path, kind.suffix) {
-			continue
-		}
-		text, err := s.readDeclared(path)
-		if err != nil { // settle can read each file that it writes
-			continue
-		}
-		if digest := digestFile(path, text); a.record[digest] || goesByMode && have.Mode == policyMode {
+		digest, hasPolicyMode := s.digestPolicy(kind, path)
+		if digest != "" && (a.record[digest] || goesByMode && hasPolicyMode) {
 			paths, a.written = append(paths, path), append(a.written, digest)
 		}
 	}
 	return paths, nil
+}
+
+// digestPolicy returns the digest of an installed policy, or "" if settle cannot have written the file at path.
+func (s *server) digestPolicy(kind policyKind, path string) (digest string, hasPolicyMode bool) {
+	have, err := s.w.Disk.Look(path)
+	if err != nil || have.Kind != disk.Regular || !strings.HasSuffix(path, kind.suffix) {
+		return "", false
+	}
+	text, err := s.readDeclared(path)
+	if err != nil { // settle can read each file that it writes
+		return "", false
+	}
+	return digestFile(path, text), have.Mode == policyMode
 }
 
 // noteOmittedPolicies returns a note if policies that settle wrote stay in force because the reply omits their key.

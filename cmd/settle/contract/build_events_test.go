@@ -79,8 +79,10 @@ var buildEvents = []struct{ name, event, check, want string }{
 	{"first build is killed", `c_project; data '\177ELF one'; killed settle apply`, `prints 1`, isRight},
 	{"kill while an object is backdated", `c_project; sed -i '1s,.*,all: out/gen out/app,' Makefile; mkdir out; apply
 		make -B DEBUG=1; tick; data '\177ELF two'; killed settle apply; test out/m.o -ot src/m.c`, `prints 1`, isRight},
-	{"failure with an empty file", `rule_project out 'out: in\n\t{ test ! -e ../fail && cat in; } >out\n'; apply; echo 2 >in; failed`,
-		`cmp in out`, isRight},
+	{
+		"failure with an empty file", `rule_project out 'out: in\n\t{ test ! -e ../fail && cat in; } >out\n'; apply; echo 2 >in; failed`,
+		`cmp in out`, isRight,
+	},
 	{"failure with half a text", `c_project; apply; data "text two"; failed`, `prints 1`, isWrong},
 	{"kill with half a text", `c_project; apply; data "text two"; killed settle apply`, `prints 1`, isWrong},
 	{"make killed by hand with half a program", `c_project; apply; data '\177ELF two'; killed make`, `prints 1`, isRight},
@@ -101,8 +103,10 @@ var buildEvents = []struct{ name, event, check, want string }{
 	{"edited file under test -e", `env_project 'test -e .env || cp in .env'`, `grep mine .env`, isRefused},
 	{"edited file under make", `printf '.env: in\n\tcp in .env\n' >Makefile; env_project 'make .env'`, `grep mine .env`, isRefused},
 	{"edited file under cp", `env_project 'cp in .env'`, `cmp in .env && settle restore last --force && grep mine .env`, isRight},
-	{"edited SQLite file", `rule_project db 'db: in\n\trm -f db; sqlite3 db "create table t(a)"\n'; apply; sqlite3 db 'insert into t values(7)'`,
-		`test "$(sqlite3 db 'select a from t')" = 7`, isRefused},
+	{
+		"edited SQLite file", `rule_project db 'db: in\n\trm -f db; sqlite3 db "create table t(a)"\n'; apply; sqlite3 db 'insert into t values(7)'`,
+		`test "$(sqlite3 db 'select a from t')" = 7`, isRefused,
+	},
 	{"fresh backups under find -mtime", `echo 1 >in; mkdir dumps; manifest 'gzip <in >dumps/last.gz; find dumps -type f -mtime +7 -delete' in dumps
 		apply; gzip <in >dumps/by-hand.gz; echo 2 >in`, `test -e dumps/by-hand.gz`, isRight},
 }
