@@ -13,7 +13,7 @@ const (
 	reported  fate = iota // it becomes the status of the text, or the text fails anyway
 	lost                  // the next command overwrites it; only -e would notice a failure
 	returned              // it becomes the status of a subshell or a function call, and that status is lost
-	handled               // the text reacts to a failure, as after !, && or ||
+	handled               // the text reacts to a failure, as after && or ||
 	read                  // the next command reads it from $?
 	tested                // it selects a branch
 	ignored               // nothing reads it, and the shell ignores -e, as before `|| true`
@@ -51,6 +51,8 @@ type failures struct {
 	visited   map[functionCall]bool
 	depth     int      // the number of substitutions around the current node
 	own       settings // at the current node
+
+	failureTests map[*syntax.Stmt]bool // if one of these is negated, its failure selects a branch that fails
 
 	command, pipe         *syntax.Stmt
 	noErrexit, noPipefail Exception
@@ -148,8 +150,10 @@ func (f *failures) visit(s *syntax.Stmt, status fate) {
 	case status == inList:
 	case s.Background:
 		status = f.enterSubshell(s, discarded)
-	case s.Negated:
+	case s.Negated && f.failureTests[s]:
 		status = handled
+	case s.Negated:
+		status = tested
 	}
 	for _, redirect := range s.Redirs {
 		f.visitWords(redirect, discarded)
@@ -174,6 +178,7 @@ func (f *failures) visitCommand(s *syntax.Stmt, status fate) {
 		f.visitBinary(s, cmd, status)
 	case *syntax.IfClause:
 		for branch := cmd; branch != nil; branch = branch.Else {
+			f.markFailureTests(branch.Cond, branch.Then)
 			f.visitList(branch.Cond, f.judgeCondition(branch))
 			f.visitList(branch.Then, status)
 		}
@@ -254,9 +259,18 @@ func (f *failures) visitBinary(s *syntax.Stmt, cmd *syntax.BinaryCmd, status fat
 		f.visitPipe(s, members, status)
 		return
 	}
-	if status == lost && f.own.errexit == unset && f.hidesFailure(cmd) {
+	if status == lost && !f.own.excuses(cmd) && hidesFailure(cmd) {
 		f.addIgnored(PrecedesAnd, s)
 	}
+	if cmd.Op == syntax.AndStmt && cmd.X.Negated {
+		f.markFailureTests([]*syntax.Stmt{cmd.X}, []*syntax.Stmt{cmd.Y})
+	}
+	f.visit(cmd.X, judgeLeft(cmd, status))
+	f.visit(cmd.Y, status)
+}
+
+// judgeLeft returns the fate of the command before && or ||, given the fate of the list.
+func judgeLeft(cmd *syntax.BinaryCmd, status fate) fate {
 	left := handled
 	switch isOr := cmd.Op == syntax.OrStmt; {
 	case status == inList:
@@ -268,8 +282,7 @@ func (f *failures) visitBinary(s *syntax.Stmt, cmd *syntax.BinaryCmd, status fat
 	case isOr && onlyPrints(cmd.Y): // a default value
 		left = tested
 	}
-	f.visit(cmd.X, left)
-	f.visit(cmd.Y, status)
+	return left
 }
 
 // findFirst returns the part of a statement that the shell expands first, when $? is still the status of the previous statement.
