@@ -36,7 +36,7 @@ func TestListCandidates(t *testing.T) {
 		{inShell("cat <<E\n./data\nE"), ""},
 		{inShell("./one '"), ""},
 	} {
-		if got := strings.Join(scripts.ListCandidates(row.argv), " "); got != row.want {
+		if got := strings.Join(scripts.ListCandidates(row.argv, true), " "); got != row.want {
 			t.Errorf("%q: got %q, want %q", row.argv, got, row.want)
 		}
 	}
