@@ -8,9 +8,11 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/project/state"
+	"github.com/settle-cm/settle/cmd/internal/run/stale"
 	"github.com/settle-cm/settle/cmd/internal/run/undo"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/download"
+	"github.com/settle-cm/settle/providers/inputs"
 	"github.com/settle-cm/settle/providers/journal"
 )
 
@@ -82,6 +84,11 @@ func (c *forgetCommand) run(a *app) []exit.Ending {
 			moved = state.FollowRenames(o.Manifest, &memory)
 		}
 		dropped := state.ListForgotten(memory, records)
+		items, err := forgetLoopItems(j, o.Store, o.Manifest, ref)
+		if err != nil {
+			return err
+		}
+		dropped = append(dropped, items...)
 		if c.All {
 			if err := j.SaveObjects(nil); err != nil {
 				return err
@@ -100,6 +107,21 @@ func (c *forgetCommand) run(a *app) []exit.Ending {
 		}
 		return nil
 	})
+}
+
+// forgetLoopItems drops the records of items of loops over files(), so that their outputs stay and may be read.
+// Its result is like that of state.ListForgotten.
+func forgetLoopItems(j *journal.Journal, store journal.Store, m *model.Manifest, ref string) ([]string, error) {
+	memory := &inputs.Memory{Load: store.ReadInputs}
+	count := stale.Forget(m, memory, ref)
+	if count == 0 {
+		return nil, nil
+	}
+	ids := map[string]bool{}
+	for _, id := range memory.ListCommands() {
+		ids[id] = true
+	}
+	return []string{model.CountNoun(count, "loop item")}, j.SaveInputs(memory.Encode(ids))
 }
 
 // forgetRecords drops the records for undo, and says how much space they took.

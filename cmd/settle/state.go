@@ -41,6 +41,9 @@ func (a *app) openState(q stateQuery, values valueFlags) *manifestState {
 			options.World.StateDir, _ = journal.Dir(q.dir, os.Getenv, os.Geteuid()) // OpenState reports the error
 		}
 		o.Project = a.loadAlone(q.path, options, values)
+		if q.mode == mode.Forget { // the refusal for a stale output advises this command
+			(&run.Request{StateDir: q.dir}).RetryWithoutStaleOutputs(context.Background(), o.Project)
+		}
 	} else {
 		o.Project = scope.NewProject(newReport(q.mode, q.path), project.FromName(q.path, q.name, a.caller.formerName()))
 	}

@@ -1,7 +1,7 @@
 package inputs
 
 import (
-	"context"
+	"io/fs"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -16,11 +16,16 @@ import (
 // loopSuffix follows the id of a command in the key of its LoopItem.
 const loopSuffix = "\x00loop"
 
+// startedSuffix follows the id of a command in the key that MarkStarted sets.
+const startedSuffix = loopSuffix + "\x00started"
+
 // LoopItem is the stored declaration of a command in a loop.
 type LoopItem struct {
 	Loop    string      // the name of the loop
 	Value   string      // each.value, if it is a string
 	Outputs fileset.Set // from `generates`
+
+	HasStarted bool // the command has started at least once
 }
 
 // SaveLoopItem stores the declaration of a command. If its value or its outputs contain a secret, it stores only the loop.
@@ -59,7 +64,19 @@ func (m *Memory) shorten(path string, movesWithDir bool) string {
 func (m *Memory) ForgetLoopItem(id string) {
 	if m.recall(id+loopSuffix) != "" {
 		m.remember(id+loopSuffix, "")
+		m.remember(id+startedSuffix, "")
 	}
+}
+
+// MarkStarted records that a command has started, if it has a LoopItem.
+func (m *Memory) MarkStarted(id string) {
+	if m.recall(id+loopSuffix) != "" && !m.hasStarted(id) {
+		m.remember(id+startedSuffix, "1")
+	}
+}
+
+func (m *Memory) hasStarted(id string) bool {
+	return m.recall(id+startedSuffix) != "" || m.recall(id+outputsSuffix) != ""
 }
 
 // ListLoopItems returns the ids of the commands that have a LoopItem.
@@ -79,7 +96,7 @@ func (m *Memory) ListLoopItems() map[string]bool {
 // ReadLoopItem returns the declaration from SaveLoopItem, with absolute paths.
 func (m *Memory) ReadLoopItem(id string) LoopItem {
 	d := decoder{rest: m.recall(id + loopSuffix)}
-	item := LoopItem{Loop: d.text(), Value: d.text()}
+	item := LoopItem{Loop: d.text(), Value: d.text(), HasStarted: m.hasStarted(id)}
 	for d.rest != "" {
 		kind := d.take(1)
 		p := fileset.Pattern{Base: filepath.Clean(absolute(m.Dir, d.text())), Rest: d.text()}
@@ -95,20 +112,31 @@ func (m *Memory) ReadLoopItem(id string) LoopItem {
 	return item
 }
 
-// ListExisting returns the absolute paths of the item's outputs that exist now, except settle's files in stateDir.
-func (item *LoopItem) ListExisting(ctx context.Context, stateDir string) (paths []string) {
+// ListExisting returns the files and symlinks that exist now at or below the item's plain paths, except those in stateDir. It
+// expands no pattern, which may match the files of others. An item that has never started has no outputs.
+func (item *LoopItem) ListExisting(stateDir string) (paths []string) {
+	excluded := fileset.Set{Include: item.Outputs.Exclude}
+	visit := func(path string, entry fs.DirEntry, err error) error {
+		switch {
+		case err != nil: // a command that reads such outputs fails with the same error
+		case entry.IsDir() && path == stateDir:
+			return fs.SkipDir
+		case !entry.IsDir() && !excluded.Contains(path, false):
+			paths = append(paths, path)
+		}
+		return nil
+	}
 	for _, p := range item.Outputs.Include {
-		q := Query{Dir: p.Base, Patterns: []string{p.Rest}, Exclude: item.Outputs.Exclude, AreOutputs: true, StateDir: stateDir}
-		if p.Rest == "" {
-			q.Dir, q.Patterns = filepath.Dir(p.Base), []string{filepath.Base(p.Base)}
-		}
-		found, err := new(Memory).Find(ctx, q) // the run's cache may still have pruned files
-		if err != nil {
-			continue // a command that reads such outputs fails with the same error
-		}
-		for _, path := range found.ListPaths() {
-			paths = append(paths, filepath.Clean(absolute(q.Dir, path)))
+		if item.HasStarted {
+			_ = filepath.WalkDir(p.String(), visit) // visit returns no error
 		}
 	}
 	return paths
+}
+
+// IsAccidentalMatch reports whether path may be an output only because a wildcard in the item's value has turned a path into a
+// pattern, as src/[id].js matches src/i.js.
+func (item *LoopItem) IsAccidentalMatch(path string) bool {
+	contains := func(p fileset.Pattern) bool { return disk.IsWithin(path, p.String()) }
+	return strings.ContainsAny(item.Value, "*?[{") && !slices.ContainsFunc(item.Outputs.Include, contains)
 }

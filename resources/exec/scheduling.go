@@ -15,7 +15,7 @@ This command also follows a failed opener, so it has to succeed if nothing is op
 	pruneProperty = model.Property{
 		Name: "prune", Kind: model.Bool,
 		Meaning: "for a loop over files(): true moves the outputs of a deleted source to the backup, and false keeps them",
-		More: `It covers the files under generates, even if they were edited or the command has failed. ` +
+		More: `It covers the files under generates that still have their content from the last success. ` +
 			`true also holds for later loops over these outputs, unless they have prune: false.
 
 Without prune, settle refuses a run that would read such an output through a wildcard, a directory or a loop. ` +

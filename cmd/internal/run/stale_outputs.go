@@ -1,14 +1,17 @@
 package run
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"os"
 	"slices"
+	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/mode"
+	"github.com/settle-cm/settle/cmd/internal/project/argfiles"
 	"github.com/settle-cm/settle/cmd/internal/run/backup"
 	"github.com/settle-cm/settle/cmd/internal/run/scope"
 	"github.com/settle-cm/settle/cmd/internal/run/stale"
@@ -23,20 +26,36 @@ import (
 // manifest. It runs before the selection, so that a plan and its apply have the same resources. It takes no lock, so
 // admitStaleOutputs finds the files again.
 func (j *Request) hideStaleOutputs(ctx context.Context, l *scope.Project) *model.Manifest {
+	if l.Refused == nil {
+		j.hidePruned(ctx, l)
+	}
+	return l.Whole
+}
+
+// RetryWithoutStaleOutputs loads a manifest with unresolved references again, without the outputs that the run will remove.
+// The item for such an output may require the command that has left. Call it right after the load.
+func (j *Request) RetryWithoutStaleOutputs(ctx context.Context, l *scope.Project) {
+	if l.Unresolved != nil {
+		j.hidePruned(ctx, l)
+	}
+}
+
+func (j *Request) hidePruned(ctx context.Context, l *scope.Project) {
 	prunes := func(loop model.FileLoop) bool { return loop.Prune != nil && *loop.Prune }
-	if l.Refused != nil || !slices.ContainsFunc(l.Whole.FileLoops, prunes) {
-		return l.Whole
+	m := cmp.Or(l.Whole, l.Unresolved)
+	if !slices.ContainsFunc(m.FileLoops, prunes) {
+		return
 	}
 	store, err := l.LocateState(j.StateDir)
-	if err != nil || j.NoState || l.Manifest.Identity == "" { // the run reports the error
-		return l.Whole
+	if err != nil || j.NoState || m.Identity == "" { // the run reports the error
+		return
 	}
 	memory := &inputs.Memory{Load: store.ReadInputs, Dir: l.InputFiles.Dir}
 	hidden := map[string]bool{}
-	for l.Refused == nil {
+	for ; m != nil; m = cmp.Or(l.Whole, l.Unresolved) {
 		needsReload := false
-		for _, path := range stale.ListPruned(stale.Find(ctx, l.Whole, memory, store.Dir)) {
-			isListed := slices.ContainsFunc(l.Whole.FileLoops, func(loop model.FileLoop) bool { return loop.Matches(path) })
+		for _, path := range stale.ListPruned(stale.Find(ctx, m, memory, store.Dir)) {
+			isListed := slices.ContainsFunc(m.FileLoops, func(loop model.FileLoop) bool { return loop.Matches(path) })
 			needsReload = needsReload || isListed && !hidden[path]
 			hidden[path] = true
 		}
@@ -46,7 +65,6 @@ func (j *Request) hideStaleOutputs(ctx context.Context, l *scope.Project) *model
 		l.ReloadWithout(ctx, hidden)
 	}
 	l.InputFiles.Hide(hidden)
-	return l.Whole
 }
 
 // findStale returns the former items of the loops.
@@ -58,39 +76,73 @@ func (r *run) findStale(ctx context.Context) []stale.Command {
 	if r.state.isUnlocked {
 		dir = r.state.location.Dir
 	}
+	r.markStartedItems()
 	return stale.Find(ctx, r.l.Whole, r.l.InputFiles, dir)
+}
+
+// markStartedItems copies the evidence that an item has started from the journal, which also has it after a kill, but drops
+// it once the item has left.
+func (r *run) markStartedItems() {
+	for _, ids := range []map[string]string{r.state.Unfinished, r.state.LastStates} {
+		for id := range ids {
+			r.l.InputFiles.MarkStarted(id)
+		}
+	}
+	for _, id := range r.state.removedCommands {
+		r.l.InputFiles.MarkStarted(id)
+	}
+	for n := range r.results {
+		if r.results[n].Began {
+			r.l.InputFiles.MarkStarted(r.results[n].ID)
+		}
+	}
 }
 
 // admitStaleOutputs refuses a run that would read a stale output which it does not remove, unless the loop has `prune: false`.
 func (r *run) admitStaleOutputs(ctx context.Context) *exit.Refusal {
-	r.stale = slices.DeleteFunc(r.findStale(ctx), func(c stale.Command) bool { return len(c.Outputs) == 0 })
+	r.stale = slices.DeleteFunc(r.findStale(ctx), func(c stale.Command) bool { return len(c.Outputs)+len(c.Others) == 0 })
 	if len(r.stale) == 0 {
 		return nil
 	}
 	readers := stale.NewReaders(r.l.Manifest)
-	var loop *model.FileLoop
+	var first *stale.Command
 	var ids, paths []string
-	for _, c := range r.stale {
-		if c.Prune != nil || loop != nil && loop != c.Loop {
+	for i := range r.stale {
+		c := &r.stale[i]
+		if first != nil && (first.Loop != c.Loop || first.IsPruned()) { // settle forget takes one item
 			continue
 		}
-		for _, path := range c.Outputs {
+		for _, path := range c.ListUndecided() {
 			if id := readers.Find(path); id != "" {
-				loop, ids, paths = c.Loop, append(ids, id), append(paths, path)
+				first, ids, paths = cmp.Or(first, c), append(ids, id), append(paths, path)
 			}
 		}
 	}
-	if loop == nil {
+	if first == nil {
 		return nil
 	}
 	message := r.scope.Redact(fmt.Sprintf("%s: %s would read the output of a source that has left this loop: %s",
-		loop.Pos, ids[0], joinNames(shortenPaths(r.l.Whole.Dir, paths))))
-	const advice = "beside for_each, write prune: true to move such outputs to the backup, or prune: false to keep them; or delete them yourself"
+		first.Loop.Pos, ids[0], joinNames(shortenPaths(r.l.Whole.Dir, paths))))
+	advice := r.scope.Redact(adviseOnStale(first, r.l.Path))
 	if r.Mode == mode.Plan {
 		r.state.warnOfRefusal(r.l, message, advice)
 		return nil
 	}
 	return exit.Refuse(exit.Invalid, "%s; %s", message, advice)
+}
+
+// adviseOnStale returns the ways to end the refusal for the outputs of c.
+func adviseOnStale(c *stale.Command, manifest string) string {
+	if c.Prune == nil && len(c.Others) == 0 {
+		return "beside for_each, write prune: true to move such outputs to the backup, or prune: false to keep them; or delete them yourself"
+	}
+	quote := func(word string) string { return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'" }
+	command := "settle forget " + quote(c.ID)
+	if manifest != argfiles.DefaultManifest {
+		command += " " + quote(manifest)
+	}
+	return "prune moves only files that are unchanged since the item's last success and below no symlink; " +
+		"delete the others yourself, or keep the item's files with: " + command
 }
 
 // pruneStaleOutputs moves the outputs to the backup, or names them in a plan. It begins with the last stage, because a kill
@@ -192,7 +244,7 @@ func (r *run) recordLoops(ctx context.Context) (pending []string) {
 		stale.Record(r.l.Whole, r.l.InputFiles)
 	}
 	for _, c := range r.findStale(context.WithoutCancel(ctx)) { // an earlier step of a task may have deleted a source
-		if len(c.Outputs) > 0 && (c.Prune == nil || *c.Prune) {
+		if len(c.ListUndecided()) > 0 || c.IsPruned() && len(c.Outputs) > 0 {
 			pending = append(pending, c.ID)
 		} else {
 			r.l.InputFiles.ForgetLoopItem(c.ID)

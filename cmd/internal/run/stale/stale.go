@@ -14,6 +14,7 @@ import (
 	"slices"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/disk"
 	"github.com/settle-cm/settle/providers/inputs"
 	"github.com/settle-cm/settle/providers/journal"
 )
@@ -23,11 +24,23 @@ type Command struct {
 	ID      string
 	Loop    *model.FileLoop
 	Prune   *bool    // from its loop, or from the loop that has generated its source; nil if neither has the property
-	Outputs []string // absolute; the existing files under its `generates` that no resource claims
+	Outputs []string // absolute; unchanged since its last success, below no symlink, and claimed by no resource
+	Others  []string // absolute; the other unclaimed files at its plain paths, which may be the user's and are never removed
 }
 
 // IsPruned reports whether the outputs are to be removed.
 func (c *Command) IsPruned() bool { return c.Prune != nil && *c.Prune }
+
+// ListUndecided returns the files that stay, and that no run may read until the user decides about them.
+func (c *Command) ListUndecided() []string {
+	switch {
+	case c.Prune == nil:
+		return slices.Concat(c.Outputs, c.Others)
+	case *c.Prune:
+		return c.Others
+	}
+	return nil
+}
 
 // HasLoops reports whether the manifest has a loop of commands over files().
 func HasLoops(m *model.Manifest) bool {
@@ -51,6 +64,22 @@ func Record(m *model.Manifest, memory *inputs.Memory) {
 			memory.SaveLoopItem(r.ID(), name, r.Footprint.LoopValue, r.Footprint.Command)
 		}
 	}
+}
+
+// Forget deletes the declaration of the item with this id, or of all undeclared items if id is "". Their outputs then count as
+// ordinary files. It returns the number of such items. A named item may still be in m, if its source has yet to be pruned.
+func Forget(m *model.Manifest, memory *inputs.Memory, id string) (count int) {
+	items := memory.ListLoopItems()
+	for n := 0; id == "" && n < len(m.Resources); n++ {
+		delete(items, m.Resources[n].ID())
+	}
+	for item := range items {
+		if id == "" || id == item {
+			memory.ForgetLoopItem(item)
+			count++
+		}
+	}
+	return count
 }
 
 // finder is the state of one call of Find.
@@ -80,10 +109,9 @@ func Find(ctx context.Context, m *model.Manifest, memory *inputs.Memory, stateDi
 			if !hasLeft {
 				continue
 			}
-			// The last success may have had another `generates`.
-			paths := slices.Concat(item.ListExisting(ctx, stateDir), memory.ListOutputs(ctx, id, key))
-			slices.Sort(paths)
-			c.Outputs = slices.DeleteFunc(slices.Compact(paths), claims.Cover)
+			c.Outputs = slices.DeleteFunc(memory.ListOutputs(ctx, id, key), claims.Cover)
+			c.Outputs = slices.DeleteFunc(c.Outputs, func(path string) bool { return item.IsAccidentalMatch(path) || f.isBelowSymlink(path) })
+			c.Others = subtract(slices.DeleteFunc(item.ListExisting(stateDir), claims.Cover), c.Outputs)
 			if decided[id] = c; c.IsPruned() {
 				found = append(found, c)
 				f.markPruned(c.Outputs)
@@ -95,7 +123,30 @@ func Find(ctx context.Context, m *model.Manifest, memory *inputs.Memory, stateDi
 	for _, id := range slices.Sorted(maps.Keys(decided)) {
 		found = append(found, decided[id])
 	}
+	for i := range found { // items may share a directory
+		found[i].Others = slices.DeleteFunc(found[i].Others, func(path string) bool { return f.pruned[path] })
+	}
 	return found
+}
+
+// subtract returns the sorted paths that are not among omitted.
+func subtract(paths, omitted []string) []string {
+	isOmitted := map[string]bool{}
+	for _, path := range omitted {
+		isOmitted[path] = true
+	}
+	slices.Sort(paths)
+	return slices.DeleteFunc(slices.Compact(paths), func(path string) bool { return isOmitted[path] })
+}
+
+// isBelowSymlink reports whether a parent of path is a symlink. The manifest's directory and its parents do not count.
+func (f *finder) isBelowSymlink(path string) bool {
+	for dir := filepath.Dir(path); dir != filepath.Dir(dir) && !disk.IsWithin(f.m.Dir, dir); dir = filepath.Dir(dir) {
+		if info, err := os.Lstat(dir); err != nil || info.Mode()&fs.ModeSymlink != 0 {
+			return true
+		}
+	}
+	return false
 }
 
 func (f *finder) markPruned(paths []string) {
