@@ -89,6 +89,8 @@ func TestReplayKeepsFailedAttempts(t *testing.T) {
 	guarded := Record{Kind: RecordBegan, Run: "1", ID: id, IsGuarded: true}
 	failed := Record{Kind: RecordEnded, ID: id, End: EndFailed, Stamps: map[string]string{"x": "half"}, Absent: []string{"y"}}
 	stillDue := Record{Kind: RecordEnded, ID: id, End: EndFailed, IsStillDue: true}
+	onHalf, onWhole := began, began
+	onHalf.Stamps, onWhole.Stamps = failed.Stamps, map[string]string{"x": "whole"}
 	left, restored := stampedPaths{"x": "half"}, stampedPaths{"x": "mine"}
 	for name, tt := range map[string]struct {
 		records             []Record
@@ -97,6 +99,8 @@ func TestReplayKeepsFailedAttempts(t *testing.T) {
 	}{
 		"as the refresh left it":   {[]Record{owe, began, failed}, left, "", ""},
 		"restored":                 {[]Record{owe, began, failed}, restored, "x", ""},
+		"untouched":                {[]Record{owe, onHalf, failed, onHalf, failed}, restored, "", ""},
+		"touched by the first try": {[]Record{owe, onWhole, failed, onHalf, failed}, restored, "x", ""},
 		"supplied":                 {[]Record{owe, began, failed}, stampedPaths{"y": "mine"}, "y", ""},
 		"another checkout's file":  {[]Record{owe, began, failed}, stampedPaths{"z": "mine"}, "", ""},
 		"a later refresh":          {[]Record{began, failed, owe}, restored, "", ""},
