@@ -1,6 +1,7 @@
 package supervisor
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 
@@ -11,25 +12,34 @@ import (
 // If a failure has stopped a command, a health check may fail only because the release is incomplete. The hold of that
 // rollback must not block the complete release. It must also not let a timer repeat the incomplete release. So it blocks
 // nothing until the same resource has failed again. If the held changes come before that failure and are rolled back a second
-// time, they may be its cause, and get an ordinary hold.
+// time, the hold blocks the whole release until that resource has succeeded, and then allows one more try. If that try ends
+// in the same way, the changes probably cause the failure, and get an ordinary hold.
 
-// findStoppingFailure returns the value for order.StoppedBy.
-func (s *Supervisor) findStoppingFailure(order *undo.Order) string {
+// findStop returns the value for order.Stop.
+func (s *Supervisor) findStop(order *undo.Order) undo.Stop {
 	isCovered := map[string]bool{}
 	for _, id := range order.Only {
 		isCovered[id] = true
 	}
+	var stop undo.Stop
 	for n := range s.run.Walked.Results {
-		o := &s.run.Walked.Results[n]
-		if !o.IsStopped || order.Only != nil && !isCovered[o.ID] {
+		if o := &s.run.Walked.Results[n]; o.IsStopped && (order.Only == nil || isCovered[o.ID]) {
+			stop.StoppedBy, stop.Stopped = cmp.Or(stop.StoppedBy, o.RootCause), append(stop.Stopped, o.ID)
+		}
+	}
+	if stop.StoppedBy == "" || s.followsChange(stop.StoppedBy) {
+		return undo.Stop{}
+	}
+	for _, h := range s.holds {
+		if !s.hasRetriedDespite(h, stop.StoppedBy) {
 			continue
 		}
-		if s.followsChange(o.RootCause) || s.hasRetriedDespite(o.RootCause) {
-			return ""
+		if h.found.Cause.Stage == undo.LastRetry {
+			return undo.Stop{}
 		}
-		return o.RootCause
+		stop.Stage = undo.AwaitsSuccess
 	}
-	return ""
+	return stop
 }
 
 // followsChange reports whether the failed resource or one of its dependencies has a change to roll back. The release has then
@@ -40,21 +50,34 @@ func (s *Supervisor) followsChange(failure string) bool {
 	return s.run.Record().CanRestore(undo.Order{Only: only, IsAutomatic: true})
 }
 
-// hasRetriedDespite reports whether this run has repeated a change that was rolled back after the same failure.
-func (s *Supervisor) hasRetriedDespite(failure string) bool {
-	return slices.ContainsFunc(s.holds, func(h *holdState) bool {
-		return h.awaited == failure && slices.ContainsFunc(s.run.Walked.Results, func(o model.Result) bool {
-			return o.Acted && h.found.Concerns(&o)
-		})
+// hasRetriedDespite reports whether this run has repeated a change of h that was rolled back after the same failure.
+func (s *Supervisor) hasRetriedDespite(h *holdState, failure string) bool {
+	return h.awaited == failure && slices.ContainsFunc(s.run.Walked.Results, func(o model.Result) bool {
+		return o.Acted && h.found.Concerns(&o)
 	})
 }
 
-// awaitFailure suspends a hold in force that follows an incomplete run.
+// awaitFailure suspends a hold in force that follows an incomplete run, or extends it to the stopped resources.
 func (h *holdState) awaitFailure() {
-	if id := h.stored.FindStoppingFailure(); h.isInForce && id != "" {
-		h.awaited, h.isInForce = id, false
-		h.endReason = "that run was incomplete after the failure of " + id
+	id := h.stored.FindStoppingFailure()
+	if !h.isInForce || id == "" {
+		return
 	}
+	h.awaited = id
+	if h.stored.Cause.Stage != undo.AwaitsSuccess {
+		h.isInForce, h.endReason = false, "that run was incomplete after the failure of "+id
+		return
+	}
+	h.stopped = map[string]bool{}
+	for _, stopped := range h.stored.Cause.Stopped {
+		h.stopped[stopped] = true
+	}
+}
+
+// isPartOfRelease reports whether the resource id has to wait for the held changes. If the failure recurs, it stops the
+// resource anyway.
+func (h *holdState) isPartOfRelease(id string) bool {
+	return h.isInForce && h.stopped[id] && !h.hasFailedAgain.Load()
 }
 
 // noteResult makes each suspended hold block its resources, if o repeats the failure that the hold awaits.
@@ -69,14 +92,29 @@ func (hs *holdStates) noteResult(o *model.Result) {
 // isBlocking reports whether the hold blocks its resources at this point of the walk.
 func (h *holdState) isBlocking() bool { return h.isInForce || h.hasFailedAgain.Load() }
 
-// resumeHolds keeps each suspended hold that has blocked a resource. Call it after the walk.
+// resumeHolds keeps each suspended hold that has blocked a resource, and allows the last retry once the awaited resource
+// has succeeded. Call it after the walk.
 func (s *Supervisor) resumeHolds() {
 	for _, h := range s.holds {
-		if h.awaited != "" && len(h.skipped) > 0 {
+		switch {
+		case h.awaited == "" || len(h.skipped) == 0:
+		case h.stopped != nil && s.hasStoppedFailing(h.awaited):
+			cause := *h.stored.Cause // a copy, because h.found may share it
+			cause.Stage, h.stored.Cause = undo.LastRetry, &cause
+			s.run.Alert(h.awaited+" no longer fails, but the held changes come before it", "apply again; that run tries the complete release")
+		default:
 			h.isInForce, h.endReason = true, ""
 			s.noteIncomplete(h.awaited)
 		}
 	}
+}
+
+// hasStoppedFailing reports whether the resource id has succeeded in this run, or has left the manifest.
+func (s *Supervisor) hasStoppedFailing(id string) bool {
+	if o := s.run.FindResult(id); o != nil {
+		return o.Status != model.NotReached && !o.Blocks()
+	}
+	return !s.run.Project.Whole.ListIDs()[id]
 }
 
 func (s *Supervisor) noteIncomplete(failure string) {
