@@ -7,6 +7,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/run/prune"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/engine"
+	"github.com/settle-cm/settle/model/shelltext"
 )
 
 // A command that the engine has stopped after a failure may have had to archive or convert the files that a later `file`
@@ -70,7 +71,8 @@ func (w *Walk) waitForStoppedCommand(n int) prune.Stay {
 	if !exists || f.index > n || w.Schedule.AffectsLogins(n) {
 		return prune.Stay{}
 	}
-	return waitFor(failedResource, f.cause(), "has failed and "+f.result.ID+" has not run")
+	advice := "; to remove it first, apply with `--only " + shelltext.Quote(w.node(n).ID()) + "`, or declare it before the commands"
+	return waitFor(failedResource, f.cause(), "has failed and "+f.result.ID+" has not run"+advice)
 }
 
 // delayAbsent returns a skipped result if t is a `file` with `ensure: absent` that has to wait, or nil.
