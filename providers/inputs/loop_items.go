@@ -124,7 +124,7 @@ func (item *LoopItem) ListExisting(stateDir string) (paths []string) {
 		case !entry.IsDir() && !excluded.Contains(path, false):
 			paths = append(paths, path)
 		}
-		return nil
+		return nil //nolint:nilerr // see the first case
 	}
 	for _, p := range item.Outputs.Include {
 		if item.HasStarted {

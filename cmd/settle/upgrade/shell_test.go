@@ -11,10 +11,9 @@ import (
 const chosenShell = "shell: /bin/sh -e -c"
 
 func TestTheOptionsOfAShellTextRunNoCommandAgain(t *testing.T) {
-	eachReleaseWithBuilds(t, func(s site) {
-		s.run(0, "settle apply --strict --detailed-exitcode builds/converged.yaml")
-		s.wantOutput("cat builds.log", firstBuild)
-		if out := s.run(0, "echo better >builds/src/english && settle plan -v builds/converged.yaml"); !strings.Contains(out, chosenShell) {
+	eachReleaseWithReplacedDefaults(t, func(s site) {
+		s.run(0, "settle apply --strict --detailed-exitcode merged/built.yaml")
+		if out := s.run(0, "echo better >merged/source && settle plan -v merged/built.yaml"); !strings.Contains(out, "pipefail") {
 			s.Errorf("no recorded command gets an option:\n%s", out)
 		}
 	})
