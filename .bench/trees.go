@@ -48,13 +48,13 @@ func manyLines(step string) func(l *lab, n int) ([]program, error) {
 		}
 		p := program{name: settled, argv: command(step), want: fmt.Sprint(n)}
 		p.prepare = func() error {
-			return errors.Join(os.RemoveAll(filepath.Join(dir, "state")), os.WriteFile(filepath.Join(dir, "app.conf"), nil, 0o644), os.WriteFile(file, []byte(lines.String()), 0o600))
+			return errors.Join(os.RemoveAll(filepath.Join(dir, "state")), os.WriteFile(filepath.Join(dir, "app.conf"), nil, 0o644), os.WriteFile(file, []byte(pinRules(file, lines.String())), 0o600))
 		}
 		if reset := p.prepare; step == "prune" {
 			const rest = "name: lines\nresources:\n- line: [{other: {path: app.conf, line: other, ensure: absent}}]\n"
 			p.argv = command("apply", "--prune")
 			p.prepare = func() error {
-				return errors.Join(reset(), l.prime(command("apply"))(), os.WriteFile(file, []byte(rest), 0o600))
+				return errors.Join(reset(), l.prime(command("apply"))(), os.WriteFile(file, []byte(pinRules(file, rest)), 0o600))
 			}
 		}
 		return []program{p}, nil
