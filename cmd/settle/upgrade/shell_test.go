@@ -10,11 +10,19 @@ import (
 // chosenShell is the line of a plan for a text with several commands. Releases before 0.12 started such a text without -e.
 const chosenShell = "shell: /bin/sh -e -c"
 
+// Earlier releases started every shell text with the words that `shell: [/bin/sh, -c]` gives today. So the test records a
+// success with that key, and then deletes the key. The recorded build shows that the digest of those words is unchanged.
 func TestTheOptionsOfAShellTextRunNoCommandAgain(t *testing.T) {
-	eachReleaseWithReplacedDefaults(t, func(s site) {
-		s.run(0, "settle apply --strict --detailed-exitcode merged/built.yaml")
-		if out := s.run(0, "echo better >merged/source && settle plan -v merged/built.yaml"); !strings.Contains(out, "pipefail") {
-			s.Errorf("no recorded command gets an option:\n%s", out)
+	const manifest = `- exec: [two: {provider: shell, shell: [/bin/sh, -c], command: "cat src/english; echo ran >>two.log", inputs: src/english}]`
+	eachReleaseWithBuilds(t, func(s site) {
+		s.run(0, "settle apply --strict --detailed-exitcode builds/converged.yaml")
+		s.wantOutput("cat builds.log", firstBuild)
+
+		s.run(0, "echo '"+manifest+"' >builds/two.yaml && settle apply builds/two.yaml && sed -i 's/ shell: [^]]*],//' builds/two.yaml")
+		s.run(0, "settle apply --strict --detailed-exitcode builds/two.yaml")
+		s.wantOutput("cat builds/two.log", "ran\n")
+		if out := s.run(0, "echo better >builds/src/english && settle plan -v builds/two.yaml"); !strings.Contains(out, chosenShell) {
+			s.Errorf("the command gets no option:\n%s", out)
 		}
 	})
 }
