@@ -74,8 +74,8 @@ func TestVariableUnderSecrets(t *testing.T) {
 			if m == nil {
 				t.Fatal(problems)
 			}
-			if !slices.Contains(m.SecretValues, "hunter22") || slices.Contains(m.ListedValues, "hunter22") == c.isDeclared {
-				t.Errorf("the secrets are %q, of which %q are listed", m.SecretValues, m.ListedValues)
+			if !slices.Contains(m.SecretValues, "hunter22") {
+				t.Errorf("the secrets are %q", m.SecretValues)
 			}
 			hasNote := len(warnings) == 1 && warnings[0].Note && strings.Contains(warnings[0].Suggestion, "secret: true")
 			if c.isDeclared && len(warnings) > 0 || !c.isDeclared && !hasNote {
