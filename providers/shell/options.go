@@ -114,10 +114,5 @@ func hasOtherCodes(returns []int) bool {
 }
 
 func newConflict(s *syntax.Stmt, exception Exception, isPipe bool) *Conflict {
-	conflict := &Conflict{Exception: exception, IsPipe: isPipe, Line: int(s.Pos().Line())}
-	contains(s, func(node syntax.Node) bool {
-		conflict.Program, _ = splitCall(node)
-		return conflict.Program != ""
-	})
-	return conflict
+	return &Conflict{Exception: exception, IsPipe: isPipe, Line: int(s.Pos().Line()), Program: findFirstProgram(s)}
 }

@@ -56,6 +56,15 @@ func splitCall(node syntax.Node) (program string, args []string) {
 	return "", nil
 }
 
+// findFirstProgram returns the program of the first simple command in node, or "".
+func findFirstProgram(node syntax.Node) (program string) {
+	contains(node, func(node syntax.Node) bool {
+		program, _ = splitCall(node)
+		return program != ""
+	})
+	return program
+}
+
 // calls reports whether node is a simple command with one of these programs.
 func calls(node syntax.Node, programs ...string) bool {
 	program, _ := splitCall(node)
