@@ -46,7 +46,7 @@ git add -A; ` + commitAll + `; git clone -q . ../1; (cd ../1; ` + commitAll + ` 
 const commitAll = "git -c user.name=a -c user.email=a@example.org commit -q --allow-empty -am a"
 
 // restoreOfEdit matches the command that a note gives for a replaced output.
-var restoreOfEdit = regexp.MustCompile(`to get your version back, run (.*)`)
+var restoreOfEdit = regexp.MustCompile(`to get the previous content back, run (.*)`)
 
 // TestBuildsInTwoCheckouts applies random events to a project whose program depends on the commit. A correct file must never
 // fail an apply, a damaged file must never be published, an edited script must never be lost, and no file may stay backdated.
