@@ -84,7 +84,8 @@ func TestARolledBackReleaseStaysAway(t *testing.T) {
 			h.dir = filepath.Join(h.dir, "0")
 			h.mustRun(releaseProject)
 			h.call("apply", "")
-			for range tier.Choose(14, 45) {
+			const maxEvents = 45
+			for n := 0; n < tier.Choose(14, maxEvents) || h.rollbacks == 0 && n < maxEvents; n++ {
 				h.playEvent()
 			}
 			if h.rollbacks == 0 {
