@@ -136,5 +136,6 @@ func (v victim) migrateAgain(t *testing.T) {
 	p.expect(t, commitAll+"commit /srv/orders; settle apply; settle undo --yes; "+sound+" --yes", 0)
 	before := p.Shell(t, "readlink /opt/settle-app/orders/version")
 	p.expect(t, "settle apply || readlink /opt/settle-app/orders/version", 0, "held", before)
-	p.expect(t, "git -C /srv/orders reset -q --hard HEAD~; settle apply; settle check", 0, "with a migration")
+	p.expect(t, "git -C /srv/orders reset -q --hard HEAD~; settle apply", 1, "is not started during the hold", "after settle undo, or if")
+	p.expect(t, "settle apply --again; settle check", 0, "with a migration")
 }

@@ -81,7 +81,8 @@ func (s *Supervisor) startIfStopped(ctx context.Context, service *model.Resource
 	switch work := s.findPendingWork(ctx, skipped); {
 	case work != "":
 		s.run.Alert(id+" is down, and is not started during the hold, because "+work,
-			"revert the held change, or apply --again if you have fixed the cause elsewhere; with roles from settle 0.7, first run settle type update")
+			"revert the held change; after settle undo, or if you have fixed the cause elsewhere, apply --again; "+
+				"with roles from settle 0.7, first run settle type update")
 		return
 	case s.run.IsPlan:
 		s.run.Note(id+" is down; an apply without a saved plan starts it with the version that the host has", "")

@@ -25,7 +25,7 @@ description: |
   loses its setuid and setgid bits. The restore refuses if such an owner has an entry of paths or sqlite itself.
 
   A restore stops the units app-* and job-*, which "settle apply" starts again. It ends no hold. If a migration is held,
-  set ref back if the release was at fault. If the data was, correct any other held change, and run "settle apply --again".
+  set ref back if the release was at fault. In any case, correct any other held change, and run "settle apply --again".
   Any other process keeps using the former files that it has open, and a bind mount keeps leading to them.
   The restore names each such process and mount, and prints no command that deletes these files while one exists.
   It reloads no program after it has replaced files below /etc.

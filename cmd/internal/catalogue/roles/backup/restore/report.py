@@ -90,8 +90,8 @@ def print_result(record: Record, settings: Settings) -> None:
         print("Files below /etc were replaced. Reload or restart the programs that read them; settle apply does not.")
     print("The applications and jobs are stopped. To migrate and start them, run: settle apply")
     print("A restore ends no hold, so an application stays down if settle status shows it as held.")
-    print("If its migration is held and the release was at fault, set its ref back before you apply.")
-    print("If the data was at fault, correct any other held change first. Then repeat all held changes with: settle apply --again")
+    print("If its migration is held and the release was at fault, set its ref back.")
+    print("Whatever was at fault, correct any other held change first. Then repeat all held changes with: settle apply --again")
 
 
 def describe_removal(directories: list[str], databases: list[Swap], settings: Settings) -> list[str]:
