@@ -124,10 +124,10 @@ func testEachPlanKeepsItsKey(t *testing.T, p *project) {
 	p.applyPlan("first").mustFail("exit status 69")
 }
 
-// An apply creates no key if the manifest has only commands.
+// An apply creates no key if the manifest has only commands, and `undo: never`.
 func testPlanForStateWithoutKey(t *testing.T, p *project) {
 	t.Helper()
-	p.commit("settle.yaml", "name: site\nresources:\n  - exec: [deploy: {provider: shell, command: echo >>/srv/target/reloads}]\n")
+	p.commit("settle.yaml", "name: site\nundo: never\nresources:\n  - exec: [deploy: {provider: shell, command: echo >>/srv/target/reloads}]\n")
 	r := p.apply().mustPass()
 	p.checkReloads(r, 1)
 	p.check(r, "a state without a key", "tar -tf /srv/ci/caches/*.tar >names && ! grep /.key names")

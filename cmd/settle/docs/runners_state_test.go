@@ -54,11 +54,13 @@ func testCancelledJobSavesItsState(t *testing.T, p *project) {
 	t.Helper()
 	cancelled := p.uploadWithAccident(`kill -INT $PPID; exec tail --pid $PPID -f /dev/null`)
 	cancelled.mustFail("exit status 130")
-	r := p.apply().mustPass()
-	p.checkReloads(r, 1)
+	// The saved state shows that the upload was interrupted, so its guard no longer counts.
+	r := p.apply()
+	r.mustFail("a guard now skips it")
 	if strings.Contains(r.log, outdatedNote) {
 		t.Errorf("the cancelled job has not saved its state:\n%s", cancelled.log)
 	}
+	p.checkReloads(p.job(push, settleStep("state-key: site, args: --refresh exec#upload")).mustPass(), 1)
 }
 
 func testFailedSaveIsReported(t *testing.T, p *project) {
