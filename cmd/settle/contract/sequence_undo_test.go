@@ -23,7 +23,7 @@ var undoTopics = []topic{
 	{resources: []declaration{ // without undo, it pins its neighbours
 		{"exec", "upgrade", "command: 'RAN; echo TEXT >schema', unless: grep -qx TEXT schema"},
 	}},
-	{resources: []declaration{{"exec", "kill", "command: 'rm kills; kill -9 $PPID', onlyif: test -e kills"}}},
+	{resources: []declaration{{"exec", "kill", "command: 'rm -f kills; kill -9 $PPID', onlyif: test -e kills"}}},
 }
 
 const undoSetup = `
