@@ -45,7 +45,7 @@ settle apply; cat /etc/docker/daemon.json`, 0, "data-root would change", "!/srv/
 	p.expectDropped(t, "192.0.2.1:8081")
 
 	d.declare(t)
-	d.expect(t, "settle apply --prune; "+started, 0, before)
+	d.expect(t, "settle apply --prune --again; "+started, 0, before) // the undo holds the removal of the rule for 8080
 	p.expectOpen(t, "192.0.2.1:8081")
 	d.expect(t, "docker rm -f $(docker ps -aq); systemctl reset-failed", 0)
 	d.runCases(t, "docker")
