@@ -95,3 +95,17 @@ func (c *Checkout) listSubscribers(n int) []string {
 	}
 	return c.whole.Resources[n].Subscribers
 }
+
+// findRetriedDependent names a change that has failed in the rolled-back run, needs every resource of h, and is tried again now.
+// Otherwise it returns "". The failure may be why the check has failed, and h would keep the fix from being applied.
+func (h *Hold) findRetriedDependent(o ReviewInput) string {
+	if !h.EndsByRelease() || h.IsOfFailure {
+		return ""
+	}
+	for _, failure := range o.EndedFailures {
+		if failure.Run == h.Run && !slices.ContainsFunc(h.ListChanged(), func(id string) bool { return !failure.Release.has(id) }) {
+			return model.ListPaths(failure.ListChanged()) + " is tried again"
+		}
+	}
+	return ""
+}

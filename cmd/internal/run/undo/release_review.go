@@ -36,7 +36,7 @@ func (h *Hold) dropDiffering(o ReviewInput) (reason string) {
 	var leavingFiles, unchangedFiles []*Hold // the releases without a command
 	isEdited := false
 	for _, part := range h.split() {
-		edit := cmp.Or(part.findEdit(o.Checkout), part.findOtherVersion(o))
+		edit := cmp.Or(part.findEdit(o.Checkout), part.findOtherVersion(o), part.findRetriedDependent(o))
 		difference := cmp.Or(edit, part.findOtherContent(o))
 		switch {
 		case part.HasCommand() && difference == "":

@@ -18,6 +18,8 @@ type ReviewInput struct {
 	Findings   Findings
 	IsComplete bool // no resource depends on an unread fact
 	Detection  LockOutDetection
+	// EndedFailures are the holds of failed changes that end in this run.
+	EndedFailures Holds
 }
 
 // Review returns the reason why the hold ends, as a message fragment. If the hold continues, Review returns "", and removes
