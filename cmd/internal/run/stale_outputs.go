@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"os"
 	"slices"
-	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/mode"
@@ -18,6 +17,7 @@ import (
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/files"
 	"github.com/settle-cm/settle/providers/inputs"
+	"github.com/settle-cm/settle/providers/posix"
 )
 
 // This file applies the property `prune` of loops over files() to the outputs that package stale finds.
@@ -33,7 +33,7 @@ func (j *Request) hideStaleOutputs(ctx context.Context, l *scope.Project) *model
 }
 
 // RetryWithoutStaleOutputs loads a manifest with unresolved references again, without the outputs that the run will remove.
-// The item for such an output may require the command that has left. Call it right after the load.
+// A later loop's item for such an output may `require` a command that no longer exists. Call it right after the load.
 func (j *Request) RetryWithoutStaleOutputs(ctx context.Context, l *scope.Project) {
 	if l.Unresolved != nil {
 		j.hidePruned(ctx, l)
@@ -80,8 +80,8 @@ func (r *run) findStale(ctx context.Context) []stale.Command {
 	return stale.Find(ctx, r.l.Whole, r.l.InputFiles, dir)
 }
 
-// markStartedItems copies the evidence that an item has started from the journal, which also has it after a kill, but drops
-// it once the item has left.
+// markStartedItems records which loop items have started. The journal has this even after a kill, but deletes it when the
+// item leaves the manifest.
 func (r *run) markStartedItems() {
 	for _, ids := range []map[string]string{r.state.Unfinished, r.state.LastStates} {
 		for id := range ids {
@@ -136,10 +136,9 @@ func adviseOnStale(c *stale.Command, manifest string) string {
 	if c.Prune == nil && len(c.Others) == 0 {
 		return "beside for_each, write prune: true to move such outputs to the backup, or prune: false to keep them; or delete them yourself"
 	}
-	quote := func(word string) string { return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'" }
-	command := "settle forget " + quote(c.ID)
+	command := "settle forget " + posix.Quote(c.ID)
 	if manifest != argfiles.DefaultManifest {
-		command += " " + quote(manifest)
+		command += " " + posix.Quote(manifest)
 	}
 	return "prune moves only files that are unchanged since the item's last success and below no symlink; " +
 		"delete the others yourself, or keep the item's files with: " + command
