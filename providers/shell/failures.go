@@ -52,7 +52,7 @@ type failures struct {
 	depth     int      // the number of substitutions around the current node
 	own       settings // at the current node
 
-	failureTests map[*syntax.Stmt]bool // if one of these is negated, its failure selects a branch that fails
+	failureTests map[*syntax.Stmt]bool // conditions whose branch fails, as in: if ! a | b; then exit 1; fi
 
 	command, pipe         *syntax.Stmt
 	noErrexit, noPipefail Exception

@@ -54,7 +54,7 @@ func testCancelledJobSavesItsState(t *testing.T, p *project) {
 	t.Helper()
 	cancelled := p.uploadWithAccident(`kill -INT $PPID; exec tail --pid $PPID -f /dev/null`)
 	cancelled.mustFail("exit status 130")
-	// The saved state shows that the upload was interrupted, so its guard no longer counts.
+	// The saved state shows that the upload was interrupted, so the next job does not trust its guard.
 	r := p.apply()
 	r.mustFail("a guard now skips it")
 	if strings.Contains(r.log, outdatedNote) {

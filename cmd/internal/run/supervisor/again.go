@@ -35,7 +35,8 @@ func (s *Supervisor) limitRetry(ctx context.Context, stored undo.Holds) (all und
 	return all
 }
 
-// addToRetry adds a hold to s.retry as far as the retry may be meant for it, and returns its parts.
+// addToRetry adds the changed releases of found to s.retry, or all of found if its fix may be undetectable. It returns found,
+// split into changed and unchanged releases.
 func (s *Supervisor) addToRetry(ctx context.Context, found *undo.Hold) undo.Holds {
 	isSelected := func(h *undo.Hold) bool { return h != nil && slices.ContainsFunc(h.ListDeployed(), s.isSelected) }
 	var fixed, unchanged *undo.Hold

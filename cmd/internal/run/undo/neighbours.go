@@ -96,8 +96,8 @@ func (c *Checkout) listSubscribers(n int) []string {
 	return c.whole.Resources[n].Subscribers
 }
 
-// findRetriedDependent names a change that has failed in the rolled-back run, needs every resource of h, and is tried again now.
-// Otherwise it returns "". The failure may be why the check has failed, and h would keep the fix from being applied.
+// findRetriedDependent returns a reason to end h if this run retries a resource that failed in the rolled-back run, and that
+// depends on every resource of h. Otherwise it returns "". If h stayed, the retried resource would be skipped as its dependent.
 func (h *Hold) findRetriedDependent(o ReviewInput) string {
 	if !h.EndsByRelease() || h.IsOfFailure {
 		return ""
