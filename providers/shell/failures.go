@@ -2,6 +2,7 @@ package shell
 
 import (
 	"cmp"
+	"slices"
 
 	"mvdan.cc/sh/v3/syntax"
 )
@@ -51,8 +52,6 @@ type failures struct {
 	visited   map[functionCall]bool
 	depth     int      // the number of substitutions around the current node
 	own       settings // at the current node
-
-	failureTests map[*syntax.Stmt]bool // conditions whose branch fails, as in: if ! a | b; then exit 1; fi
 
 	command, pipe         *syntax.Stmt
 	noErrexit, noPipefail Exception
@@ -150,10 +149,10 @@ func (f *failures) visit(s *syntax.Stmt, status fate) {
 	case status == inList:
 	case s.Background:
 		status = f.enterSubshell(s, discarded)
-	case s.Negated && f.failureTests[s]:
-		status = handled
-	case s.Negated:
+	case s.Negated && slices.ContainsFunc(listMembers(s.Cmd), compares):
 		status = tested
+	case s.Negated: // the branch reacts to a failure, as in: if ! dump | gzip; then ok=0; fi
+		status = handled
 	}
 	for _, redirect := range s.Redirs {
 		f.visitWords(redirect, discarded)
@@ -178,7 +177,6 @@ func (f *failures) visitCommand(s *syntax.Stmt, status fate) {
 		f.visitBinary(s, cmd, status)
 	case *syntax.IfClause:
 		for branch := cmd; branch != nil; branch = branch.Else {
-			f.markFailureTests(branch.Cond, branch.Then)
 			f.visitList(branch.Cond, f.judgeCondition(branch))
 			f.visitList(branch.Then, status)
 		}
@@ -259,11 +257,8 @@ func (f *failures) visitBinary(s *syntax.Stmt, cmd *syntax.BinaryCmd, status fat
 		f.visitPipe(s, members, status)
 		return
 	}
-	if status == lost && !f.own.excuses(cmd) && hidesFailure(cmd) {
+	if status == lost && !f.own.allowsUncheckedList(cmd) && hidesFailure(cmd) {
 		f.addIgnored(PrecedesAnd, s)
-	}
-	if cmd.Op == syntax.AndStmt && cmd.X.Negated {
-		f.markFailureTests([]*syntax.Stmt{cmd.X}, []*syntax.Stmt{cmd.Y})
 	}
 	f.visit(cmd.X, judgeLeft(cmd, status))
 	f.visit(cmd.Y, status)

@@ -54,7 +54,6 @@ func ChooseOptions(text string, returns []int) (Options, *Conflict) {
 		return Options{Errexit: !acceptsCodes}, nil
 	}
 	f := &failures{returns: returns, functions: map[string]*syntax.Stmt{}, visited: map[functionCall]bool{}}
-	f.failureTests = map[*syntax.Stmt]bool{}
 	if acceptsCodes {
 		f.noErrexit.Cause, f.noPipefail.Cause = AcceptsCodes, AcceptsCodes
 	}

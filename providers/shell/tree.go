@@ -39,6 +39,9 @@ func contains(node syntax.Node, matches func(syntax.Node) bool) (isFound bool) {
 // prefixes are programs and builtins that start the command in their arguments.
 var prefixes = []string{"builtin", "command", "env", "sudo"}
 
+// takesValue matches the options of sudo and env whose value is the next word.
+var takesValue = model.Pattern(`^(-[EHin]*[ug]|--user|--group|--unset)$`)
+
 // splitCall returns the program of a simple command, without its directory and without prefixes such as sudo, and its
 // arguments. The program is "" for any other node.
 func splitCall(node syntax.Node) (program string, args []string) {
@@ -48,7 +51,7 @@ func splitCall(node syntax.Node) (program string, args []string) {
 	}
 	words := literalTexts(call.Args)
 	for i, word := range words {
-		isOfPrefix := i > 0 && (strings.HasPrefix(word, "-") || strings.Contains(word, "="))
+		isOfPrefix := i > 0 && (strings.HasPrefix(word, "-") || strings.Contains(word, "=") || takesValue().MatchString(words[i-1]))
 		if !isOfPrefix && !slices.Contains(prefixes, path.Base(word)) {
 			return path.Base(word), words[i+1:]
 		}
