@@ -175,11 +175,11 @@ func (w *walk) act(ctx context.Context, t Task) (model.Result, Rest) {
 	} else if ok && c.early != nil && t.Ask.Refresh == model.No {
 		return *c.early, nil
 	}
-	return w.actInPair(ctx, t)
+	return w.actUnlessUnopened(ctx, t)
 }
 
-// actInPair calls Options.Act, and fails a step that has work although its opener has not run.
-func (w *walk) actInPair(ctx context.Context, t Task) (model.Result, Rest) {
+// actUnlessUnopened calls Options.Act, and fails a step that has work although its opener has not run.
+func (w *walk) actUnlessUnopened(ctx context.Context, t Task) (model.Result, Rest) {
 	o, rest := w.opts.Act(ctx, t)
 	if rest != nil && t.idleOpener != "" {
 		return failed(t.Resource, o, errors.New("it became due only after "+t.idleOpener+" had found no work: apply again")), nil

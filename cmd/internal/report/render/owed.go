@@ -48,7 +48,7 @@ func Owed(owed []OwedRefresh, unfinished []Unfinished, columns int) []byte {
 		to[d.ID] = nil
 		switch {
 		case d.Replaced != "":
-			note += describeReplaced(d.Replaced, d.ID) + "; --refresh then runs the command on that file"
+			note += describeReplaced(d.Replaced, d.ID) + "; --refresh then runs the command, which may overwrite the file"
 		case d.Now != "":
 			note += ", is now " + d.Now
 		case d.Orphan:

@@ -13,8 +13,8 @@ import (
 
 // retryScope has the holds for which the user may have asked for a retry.
 type retryScope struct {
-	fixed  undo.Holds // the releases of `settle undo` that differ
-	likely undo.Holds // fixed, and the holds whose fix settle cannot see
+	fixed      undo.Holds // the releases of `settle undo` that differ
+	candidates undo.Holds // fixed, and the holds whose fix settle cannot see
 }
 
 // limitRetry sets s.retry, and returns the stored holds with each fixed release in a hold of its own.
@@ -45,11 +45,11 @@ func (s *Supervisor) addToRetry(ctx context.Context, found *undo.Hold) undo.Hold
 		s.useReviewInput(ctx, found, func(o undo.ReviewInput) { fixed, unchanged = found.SplitByFix(o) })
 	}
 	if isSelected(fixed) {
-		s.retry.fixed, s.retry.likely = append(s.retry.fixed, fixed), append(s.retry.likely, fixed)
+		s.retry.fixed, s.retry.candidates = append(s.retry.fixed, fixed), append(s.retry.candidates, fixed)
 		return slices.DeleteFunc(undo.Holds{fixed, unchanged}, func(h *undo.Hold) bool { return h == nil })
 	}
 	if isSelected(found) && found.MayHaveUnseenFix() {
-		s.retry.likely = append(s.retry.likely, found)
+		s.retry.candidates = append(s.retry.candidates, found)
 	}
 	return undo.Holds{found}
 }
@@ -63,7 +63,7 @@ func (s *Supervisor) isLeftOutOfRetry(hold *undo.Hold) bool {
 		return hold == other || slices.ContainsFunc(hold.ListDeployed(), other.HasChange)
 	}
 	isOther := func(other *undo.Hold) bool { return !overlaps(other) }
-	return !slices.ContainsFunc(s.retry.fixed, overlaps) && slices.ContainsFunc(s.retry.likely, isOther)
+	return !slices.ContainsFunc(s.retry.fixed, overlaps) && slices.ContainsFunc(s.retry.candidates, isOther)
 }
 
 // isAgainFor reports whether the flag --again applies to a hold.

@@ -98,13 +98,14 @@ func (s *Supervisor) resumeHolds() {
 	for _, h := range s.holds {
 		switch {
 		case h.awaited == "" || len(h.skipped) == 0:
-		case h.stopped != nil && s.hasStoppedFailing(h.awaited):
+		case h.stopped != nil && !s.run.IsPlan && s.hasStoppedFailing(h.awaited):
 			cause := *h.stored.Cause // a copy, because h.found may share it
 			cause.Stage, h.stored.Cause = undo.LastRetry, &cause
-			s.run.Alert(h.awaited+" no longer fails, but the held changes come before it", "apply again; that run tries the complete release")
+			s.run.Alert(h.awaited+" no longer fails, but this run had already skipped the held changes",
+				"apply again; that run tries the complete release")
 		default:
 			h.isInForce, h.endReason = true, ""
-			s.noteIncomplete(h.awaited)
+			s.noteIncomplete(h.awaited, h.stored.Cause.Stage)
 		}
 	}
 }
@@ -117,7 +118,10 @@ func (s *Supervisor) hasStoppedFailing(id string) bool {
 	return !s.run.Project.Whole.ListIDs()[id]
 }
 
-func (s *Supervisor) noteIncomplete(failure string) {
-	s.run.Alert("the rolled-back run was incomplete, because "+failure+" has failed",
-		"correct that failure and apply; the hold then ends by itself")
+func (s *Supervisor) noteIncomplete(failure string, stage undo.StopStage) {
+	advice := "correct that failure and apply; the hold then ends by itself"
+	if stage == undo.AwaitsSuccess {
+		advice = "correct that failure, and apply twice, or once with --again"
+	}
+	s.run.Alert("the rolled-back run was incomplete, because "+failure+" has failed", advice)
 }

@@ -71,7 +71,8 @@ func (w *Walk) waitForStoppedCommand(n int) prune.Stay {
 	if !exists || f.index > n || w.Schedule.AffectsLogins(n) {
 		return prune.Stay{}
 	}
-	advice := "; to remove it first, apply with `--only " + shelltext.Quote(w.node(n).ID()) + "`, or declare it before the commands"
+	advice := "; correct that failure. Only if " + f.result.ID + " does not need these files, apply with `--only " +
+		shelltext.Quote(w.node(n).ID()) + "`, or declare the removal before the commands"
 	return waitFor(failedResource, f.cause(), "has failed and "+f.result.ID+" has not run"+advice)
 }
 
