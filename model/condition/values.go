@@ -64,6 +64,8 @@ func (c *Condition) run(inputs map[string]any) (any, *Error) {
 		return result, nil
 	case errors.Is(err, meter.ErrTooLong):
 		mistake = &Error{Line: 1, Column: 1, Advice: model.Advice{Message: "the condition would take too long: it visits every item of long lists", Suggestion: "compute the value outside and set a variable"}}
+	case errors.Is(err, meter.ErrOverflow):
+		mistake = &Error{Line: 1, Column: 1, Advice: model.Advice{Message: meter.ErrOverflow.Error(), Suggestion: "compute with a larger unit"}}
 	case !ok:
 		mistake = rewordError(c.checker.text, err)
 	}

@@ -108,6 +108,9 @@ func (p *Program) countOperands(operation string, operands ...*ast.Node) {
 			if values[i] = value; i < len(values)-1 {
 				return 0
 			}
+			if overflows(operation, values) {
+				panic(ErrOverflow) // as in count
+			}
 			return estimateSteps(operation, values)
 		})
 	}
@@ -142,6 +145,15 @@ func (p patcher) Visit(at *ast.Node) {
 			p.countOperands(callee.Value, listOperands(n.Arguments)...)
 		default:
 			p.countOperands("", listOperands(n.Arguments)...)
+		}
+	case *ast.UnaryNode:
+		if n.Operator == "-" {
+			wrap(&n.Node, func(values ...any) any {
+				if overflows(n.Operator, values) {
+					panic(ErrOverflow) // as in count
+				}
+				return values[0]
+			})
 		}
 	case *ast.MemberNode:
 		if _, isName := n.Property.(*ast.StringNode); !isName {

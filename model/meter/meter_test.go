@@ -3,6 +3,7 @@ package meter_test
 import (
 	"errors"
 	"fmt"
+	"math"
 	"reflect"
 	"strings"
 	"testing"
@@ -100,6 +101,28 @@ func TestMapsAreListedInTheOrderOfTheirKeys(t *testing.T) {
 	for range 50 {
 		if got, err := p.Run(env); fmt.Sprint(got) != "[[a b c d] [2 4 1 3] [[a 2] [b 4] [c 1] [d 3]] 3 true]" {
 			t.Fatalf("got %v, %v", got, err)
+		}
+	}
+}
+
+func TestOverflowIsRefused(t *testing.T) {
+	limits := map[string]any{"big": math.MaxInt, "small": math.MinInt}
+	for code, want := range map[string]bool{
+		`big + 1`: true, `small + -1`: true, `small - 1`: true, `0 - small`: true, `big * 2`: true, `-1 * small`: true,
+		`small * -1`: true, `-small`: true, `abs(small)`: true, `int(big * 2.0)`: true,
+		`big + 0`: false, `big + small`: false, `small - 0`: false, `-1 - small`: false, `big * -1`: false,
+		`0 * big`: false, `-big`: false, `big + 1.0`: false, `int(small * 1.0)`: false,
+	} {
+		checked, err := expr.Compile(code, expr.Env(limits))
+		if err != nil {
+			t.Fatal(err)
+		}
+		p, err := meter.New(checked, nil, expr.Env(limits))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got, err := p.Run(limits); errors.Is(err, meter.ErrOverflow) != want {
+			t.Errorf("%s = %v, %v", code, got, err)
 		}
 	}
 }
