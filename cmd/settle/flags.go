@@ -12,6 +12,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/report/publish"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/secret"
 )
 
 // manifestArgs is the argument of the commands that take several manifests.
@@ -190,9 +191,21 @@ func (m *manifestArgs) Validate() error {
 	return nil
 }
 
+// hideCredentials returns references or names with *** in place of a URL's credentials, as the id of a command has it.
+func hideCredentials(refs []string) (hidden []string) {
+	for _, ref := range refs {
+		if strings.Contains(ref, "#") {
+			hidden = append(hidden, secret.HideInID(ref))
+		} else {
+			hidden = append(hidden, secret.HideInCommand(ref))
+		}
+	}
+	return hidden
+}
+
 // selection returns what the flags select.
 func (f *selectFlags) selection() model.Selection {
-	return model.Selection{Only: f.Only, Tags: f.Tags, SkipTags: f.SkipTags}
+	return model.Selection{Only: hideCredentials(f.Only), Tags: f.Tags, SkipTags: f.SkipTags}
 }
 
 func defaultToSettleYAML(paths []string) []string {

@@ -40,6 +40,7 @@ type Declaration struct {
 	Listens    []string // for a handler, the names that notify it; otherwise nil
 
 	named          model.Value
+	clearName      string // see resource.clearName
 	wrong          map[string]bool
 	properties     *yaml.Node
 	waiting        waiting
@@ -158,7 +159,7 @@ func (s Stages) Read(section Section, skip func(outline.Item) bool, visit func(*
 			Ref: body.Ref, Pos: body.Pos, Vocabulary: item.Type, Base: body.Base, Frame: frame,
 			Values: make([]Property, 0, len(body.Values)), Variables: r.variables, Found: r.found, Off: r.off, Settings: r.settings,
 			named: body.Named, wrong: r.wrong, properties: item.Properties, waiting: r.waiting, digest: r.unevaluated,
-			mergedDefaults: r.mergedDefaults,
+			mergedDefaults: r.mergedDefaults, clearName: r.clearName,
 		}
 		c.Written, c.Listens = item.Name.Value, r.task.listens
 		d.serial++
@@ -199,7 +200,7 @@ func (s Stages) Add(c *Declaration) {
 	}
 	since := d.sink.Mark()
 	r := resource{each: frame.Item, found: c.Found, wrong: c.wrong, off: c.Off, settings: c.Settings, waiting: c.waiting, unevaluated: c.digest}
-	r.mergedDefaults = c.mergedDefaults
+	r.mergedDefaults, r.clearName = c.mergedDefaults, c.clearName
 	d.finish(frame, c.Vocabulary, c.properties, &r)
 	if c.Off != "" {
 		d.sink.DropComputedSince(since)

@@ -18,5 +18,13 @@ func (e *Env) noteCredentials(v *variable, of any) {
 	})
 }
 
-// Credentials returns the URL credentials found in the properties of instances. See secret.ListCredentials.
+// AddCommandCredentials records the credentials of URLs in a command, for redaction.
+func (e *Env) AddCommandCredentials(command string) {
+	for _, found := range secret.ListCommandCredentials(command) {
+		e.credentials.Add(found)
+	}
+}
+
+// Credentials returns the URL credentials found in commands and in the properties of instances.
+// See secret.ListCredentials.
 func (e *Env) Credentials() []string { return e.credentials.Values() }

@@ -3,10 +3,12 @@ package resolve
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/secret"
 	"github.com/settle-cm/settle/model/spelling"
 )
 
@@ -42,6 +44,9 @@ func (x *names) addName(n int, r *model.Resource, sink *entry.Sink) {
 	}
 	message, suggestion := "", renameSuggestion
 	switch first := &x.in.Resources[other]; {
+	case first.Ref == r.Ref && hasHiddenCredentials(r.Ref):
+		message = "already defined at " + entry.Line(first.Pos) + ": a name does not include the credentials of its URLs"
+		suggestion = "give each command a name of its own, and write its text under command"
 	case first.Ref == r.Ref && first.Pos == r.Pos && x.in.IncludeOf(other) != x.in.IncludeOf(n):
 		message, suggestion = x.explainTwoIncludes(other, n)
 	case first.Ref == r.Ref && first.Pos == r.Pos && x.in.Unrolled[n]:
@@ -53,6 +58,13 @@ func (x *names) addName(n int, r *model.Resource, sink *entry.Sink) {
 	}
 	p := entry.Subject{ID: x.in.IDs[n]}.Problem(r.Pos, message, suggestion)
 	sink.RefuseValue(p, r.Values)
+}
+
+// hasHiddenCredentials reports whether the name of a command has *** in place of a URL's credentials.
+func hasHiddenCredentials(ref model.Ref) bool {
+	return ref.Type == "exec" && slices.ContainsFunc(secret.ListCredentials(ref.Name), func(found string) bool {
+		return strings.Contains(found, "***")
+	})
 }
 
 // explainTwoIncludes describes a name that one place in an included file gives to two

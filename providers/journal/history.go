@@ -1,6 +1,7 @@
 package journal
 
 import (
+	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -12,6 +13,7 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/secret"
 )
 
 // SaveReport writes the report of a run that did something. For a converged run
@@ -239,12 +241,30 @@ func (s Store) report(run string) (*model.Report, error) {
 		return nil, s.explain("read report", path, err)
 	}
 	var stored storedReport
-	if err := json.Unmarshal(text, &stored); err != nil {
+	migrated := secret.HideInStoredIDs(text)
+	if err := json.Unmarshal(migrated, &stored); err != nil {
 		return nil, &Error{fmt.Sprintf("report is damaged: %s: %v; remove the file, it is only history", path, err), err}
 	}
 	stored.Report.Times = stored.Times
 	for i := range stored.Resources {
 		stored.Resources[i].Brief = stored.Briefs[stored.Resources[i].ID]
 	}
+	if !bytes.Equal(migrated, text) {
+		hideCredentials(&stored.Report)
+	}
 	return &stored.Report, nil
+}
+
+// hideCredentials hides the URL credentials in a report of a release before 0.12, where a command's name had them.
+func hideCredentials(r *model.Report) {
+	r.Redact(secret.HideInCommand)
+	all := [][]model.ResourceReport{r.Resources}
+	if r.Undo != nil {
+		all = append(all, r.Undo.Resources)
+	}
+	for _, resources := range all {
+		for i := range resources {
+			resources[i].Name = secret.HideInCommand(resources[i].Name)
+		}
+	}
 }

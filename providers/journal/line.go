@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/secret"
 )
 
 // The first line of a journal names its form. A change that an older settle
@@ -164,6 +165,9 @@ func checkSum(line []byte) error {
 }
 
 func parseRecord(text string) (record model.Record, err error) {
+	if strings.Contains(text, "://") { // spares other records the two copies
+		text = string(secret.HideInStoredIDs([]byte(text)))
+	}
 	if parseFast(text, &record) {
 		return record, nil
 	}

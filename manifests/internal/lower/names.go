@@ -8,6 +8,7 @@ import (
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/manifests/internal/patterns"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/secret"
 )
 
 // A resource inside an instance is named after its object if one property identifies the object: file#/etc/x,
@@ -21,6 +22,9 @@ func (in *instance) name(c *decode.Declaration, public string) (isPrivate bool) 
 	if c.Name = public; public == "" {
 		c.Name = in.id + "/" + local.Name
 		keepNamed(c, local.Name)
+	}
+	if c.Type == "exec" { // the name of the instance may have URL credentials
+		c.Name = secret.HideInCommand(c.Name)
 	}
 	id := c.Ref.String()
 	in.local[local] = id
