@@ -30,6 +30,8 @@ type forgetCommand struct {
 func (*forgetCommand) Help() string {
 	return `Drops the owed refreshes of a resource. Accepts its existing creates paths as complete, even after a failed or killed attempt. Forgets the recorded state of a file. What the resource has created is no longer reported as left behind, and is never pruned.
 
+For an item that has left a loop over files(), it keeps the item's outputs: they are no longer pruned, and other resources may read them.
+
 An instance stands for its resources, except those that another instance of the manifest shares.
 
 With --undo, it drops the records of all runs and frees their space: no earlier run can be undone, and a killed undo is not continued. A change that was undone is still held.

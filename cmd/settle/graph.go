@@ -35,7 +35,7 @@ Examples:
 }
 
 func (c *graphCommand) run(a *app) []exit.Ending {
-	l := a.loadAlone(c.Manifest, project.LoadOptions{Mode: mode.Graph}, c.valueFlags)
+	l := a.loadAlone(c.Manifest, project.LoadOptions{Mode: mode.Graph, StateDir: c.StateDir}, c.valueFlags)
 	e := exit.Ending{Report: &l.Report}
 	var loops [][]int
 	if l.Refused != nil && l.Refused.Code == exit.Invalid && l.Source.Bytes != nil { // an abandoned manifest has no source

@@ -13,6 +13,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/remote/payload"
 	"github.com/settle-cm/settle/cmd/internal/report/publish"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
+	"github.com/settle-cm/settle/cmd/internal/run"
 	"github.com/settle-cm/settle/cmd/internal/run/scope"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/model"
@@ -41,6 +42,9 @@ func (a *app) load(ctx context.Context, path string, o project.LoadOptions) *sco
 	a.caller.supplyFiles(&o)
 	o.World.LacksController = a.self != nil || operator.FleetInventory() != nil
 	l := scope.Load(ctx, path, o)
+	if !o.NoState {
+		run.RetryWithoutStaleOutputs(ctx, l, o.StateDir)
+	}
 	if (preview.Payload != nil || preview.Warnings != nil) && o.Mode == mode.Validate && l.Files != nil {
 		addPreview(l, preview, o.Strict)
 	}

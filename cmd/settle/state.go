@@ -36,13 +36,13 @@ type stateQuery struct {
 func (a *app) openState(q stateQuery, values valueFlags) *manifestState {
 	o := &manifestState{format: q.format}
 	if q.name == "" {
-		options := project.LoadOptions{Mode: q.mode, Needs: q.needs, IsLocal: q.isLocal}
+		options := project.LoadOptions{Mode: q.mode, Needs: q.needs, IsLocal: q.isLocal, StateDir: q.dir}
 		if q.mode == mode.Owed || q.mode == mode.Forget { // state.FollowRenames needs the state's key
 			options.World.StateDir, _ = journal.Dir(q.dir, os.Getenv, os.Geteuid()) // OpenState reports the error
 		}
 		o.Project = a.loadAlone(q.path, options, values)
-		if q.mode == mode.Forget { // the refusal for a stale output advises this command
-			(&run.Request{StateDir: q.dir}).RetryWithoutStaleOutputs(context.Background(), o.Project)
+		if q.mode == mode.Forget { // a later loop's item for a pruned output has left too
+			(&run.Request{StateDir: q.dir}).HideStaleOutputs(context.Background(), o.Project)
 		}
 	} else {
 		o.Project = scope.NewProject(newReport(q.mode, q.path), project.FromName(q.path, q.name, a.caller.formerName()))

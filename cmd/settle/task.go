@@ -136,7 +136,6 @@ func (c *taskCommand) call(a *app, path string, words []string) []exit.Ending {
 	options := j.LoadOptions(a.inputs(ctx, j.values, path))
 	options.DefersRequired = true
 	l := a.load(ctx, path, options)
-	j.RetryWithoutStaleOutputs(ctx, l)
 	j.Task, j.Keep = &task.Call{}, journal.KeepAsBefore
 	if l.Refused == nil {
 		ids, refused := findTasks(l.Whole, c.Names, path)

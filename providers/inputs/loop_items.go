@@ -112,9 +112,12 @@ func (m *Memory) ReadLoopItem(id string) LoopItem {
 	return item
 }
 
-// ListExisting returns the files and symlinks that exist now at or below the item's plain paths, except those in stateDir. It
-// expands no pattern, which may match the files of others. An item that has never started has no outputs.
-func (item *LoopItem) ListExisting(stateDir string) (paths []string) {
+// ListPossibleOutputs returns the files and symlinks that match the item's `generates` now, except those in
+// stateDir. The item may not have written them. An item that has never started has no outputs.
+func (item *LoopItem) ListPossibleOutputs(stateDir string) (paths []string) {
+	if !item.HasStarted {
+		return nil
+	}
 	excluded := fileset.Set{Include: item.Outputs.Exclude}
 	visit := func(path string, entry fs.DirEntry, err error) error {
 		switch {
@@ -127,8 +130,23 @@ func (item *LoopItem) ListExisting(stateDir string) (paths []string) {
 		return nil //nolint:nilerr // see the first case
 	}
 	for _, p := range item.Outputs.Include {
-		if item.HasStarted {
-			_ = filepath.WalkDir(p.String(), visit) // visit returns no error
+		_ = filepath.WalkDir(p.String(), visit) // visit returns no error; a name such as [id].js may stand for itself
+		if p.Rest != "" {
+			paths = append(paths, item.expand(p, stateDir)...)
+		}
+	}
+	return paths
+}
+
+// expand returns the files that match a pattern of the item. The stored list of outputs lacks the files of a failed
+// attempt.
+func (item *LoopItem) expand(p fileset.Pattern, stateDir string) (paths []string) {
+	q := Query{Dir: p.Base, Exclude: item.Outputs.Exclude, AreOutputs: true, StateDir: stateDir}
+	w := walker{Query: q, dirs: map[string][]fs.DirEntry{}}
+	files, _ := w.walkOutput(nil, p.Rest) // a command that reads such outputs fails with the same error
+	for i := range files {
+		if path := filepath.Join(p.Base, files[i].path); !item.IsAccidentalMatch(path) {
+			paths = append(paths, path)
 		}
 	}
 	return paths

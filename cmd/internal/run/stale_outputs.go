@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"slices"
+	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/mode"
@@ -22,39 +23,53 @@ import (
 
 // This file applies the property `prune` of loops over files() to the outputs that package stale finds.
 
-// hideStaleOutputs hides the outputs that the run will remove from files() and from `inputs`, and returns the resulting
+// unverifiedReason says why the files in stale.Command.Unverified stay.
+const unverifiedReason = "prune skips files that are new or changed since the command last succeeded, " +
+	"and symlinked directories"
+
+// HideStaleOutputs hides the outputs that the run will remove from files() and from `inputs`, and returns the resulting
 // manifest. It runs before the selection, so that a plan and its apply have the same resources. It takes no lock, so
 // admitStaleOutputs finds the files again.
-func (j *Request) hideStaleOutputs(ctx context.Context, l *scope.Project) *model.Manifest {
-	if l.Refused == nil {
-		j.hidePruned(ctx, l)
+func (j *Request) HideStaleOutputs(ctx context.Context, l *scope.Project) *model.Manifest {
+	if l.Refused == nil && !j.NoState {
+		hidePruned(ctx, l, j.StateDir)
 	}
 	return l.Whole
 }
 
-// RetryWithoutStaleOutputs loads a manifest with unresolved references again, without the outputs that the run will remove.
-// A later loop's item for such an output may `require` a command that no longer exists. Call it right after the load.
-func (j *Request) RetryWithoutStaleOutputs(ctx context.Context, l *scope.Project) {
-	if l.Unresolved != nil {
-		j.hidePruned(ctx, l)
+// RetryWithoutStaleOutputs loads a manifest with unresolved references again, without the outputs that a run would
+// remove. A later loop's item for such an output may `require` a command that no longer exists. Call it right after
+// the load. stateDir is the flag.
+func RetryWithoutStaleOutputs(ctx context.Context, l *scope.Project, stateDir string) {
+	if l.Refused != nil && l.Unresolved != nil {
+		hidePruned(ctx, l, stateDir)
+		adviseOnUnresolved(ctx, l, stateDir)
 	}
 }
 
-func (j *Request) hidePruned(ctx context.Context, l *scope.Project) {
+// openStaleFinder returns a function that calls stale.Find with the stored state, which it reads once and without a
+// lock.
+func openStaleFinder(ctx context.Context, l *scope.Project, stateDir string) func(*model.Manifest) []stale.Command {
+	store, err := l.LocateState(stateDir)
+	memory := &inputs.Memory{Load: store.ReadInputs, Dir: l.InputFiles.Dir}
+	return func(m *model.Manifest) []stale.Command {
+		if err != nil || m.Identity == "" { // the run reports the error
+			return nil
+		}
+		return stale.Find(ctx, m, memory, store.Dir)
+	}
+}
+
+func hidePruned(ctx context.Context, l *scope.Project, stateDir string) {
 	prunes := func(loop model.FileLoop) bool { return loop.Prune != nil && *loop.Prune }
 	m := cmp.Or(l.Whole, l.Unresolved)
 	if !slices.ContainsFunc(m.FileLoops, prunes) {
 		return
 	}
-	store, err := l.LocateState(j.StateDir)
-	if err != nil || j.NoState || m.Identity == "" { // the run reports the error
-		return
-	}
-	memory := &inputs.Memory{Load: store.ReadInputs, Dir: l.InputFiles.Dir}
-	hidden := map[string]bool{}
+	find, hidden := openStaleFinder(ctx, l, stateDir), map[string]bool{}
 	for ; m != nil; m = cmp.Or(l.Whole, l.Unresolved) {
 		needsReload := false
-		for _, path := range stale.ListPruned(stale.Find(ctx, m, memory, store.Dir)) {
+		for _, path := range stale.ListPruned(find(m)) {
 			isListed := slices.ContainsFunc(m.FileLoops, func(loop model.FileLoop) bool { return loop.Matches(path) })
 			needsReload = needsReload || isListed && !hidden[path]
 			hidden[path] = true
@@ -65,6 +80,22 @@ func (j *Request) hidePruned(ctx context.Context, l *scope.Project) {
 		l.ReloadWithout(ctx, hidden)
 	}
 	l.InputFiles.Hide(hidden)
+}
+
+// adviseOnUnresolved replaces the suggestion for each unresolved reference of an item that exists only because a
+// stale output stays. settle forget cannot help, because the loop would still list the file.
+func adviseOnUnresolved(ctx context.Context, l *scope.Project, stateDir string) {
+	m := l.Unresolved
+	if m == nil || !stale.HasLoops(m) {
+		return
+	}
+	paths := stale.MapItems(m, openStaleFinder(ctx, l, stateDir)(m))
+	for i := range l.Report.Problems {
+		if p := &l.Report.Problems[i]; paths[p.ID] != "" {
+			name := strings.TrimPrefix(paths[p.ID], m.Dir+"/")
+			p.Suggestion = "delete or move " + name + ": it is the output of a source that has left its loop"
+		}
+	}
 }
 
 // findStale returns the former items of the loops.
@@ -100,30 +131,18 @@ func (r *run) markStartedItems() {
 
 // admitStaleOutputs refuses a run that would read a stale output which it does not remove, unless the loop has `prune: false`.
 func (r *run) admitStaleOutputs(ctx context.Context) *exit.Refusal {
-	r.stale = slices.DeleteFunc(r.findStale(ctx), func(c stale.Command) bool { return len(c.Outputs)+len(c.Others) == 0 })
+	hasNoFiles := func(c stale.Command) bool { return len(c.Outputs)+len(c.Unverified) == 0 }
+	r.stale = slices.DeleteFunc(r.findStale(ctx), hasNoFiles)
 	if len(r.stale) == 0 {
 		return nil
 	}
-	readers := stale.NewReaders(r.l.Manifest)
-	var first *stale.Command
-	var ids, paths []string
-	for i := range r.stale {
-		c := &r.stale[i]
-		if first != nil && (first.Loop != c.Loop || first.IsPruned()) { // settle forget takes one item
-			continue
-		}
-		for _, path := range c.ListUndecided() {
-			if id := readers.Find(path); id != "" {
-				first, ids, paths = cmp.Or(first, c), append(ids, id), append(paths, path)
-			}
-		}
-	}
-	if first == nil {
+	read := stale.NewReaders(r.l.Manifest).FindUndecided(r.stale)
+	if read == nil {
 		return nil
 	}
 	message := r.scope.Redact(fmt.Sprintf("%s: %s would read the output of a source that has left this loop: %s",
-		first.Loop.Pos, ids[0], joinNames(shortenPaths(r.l.Whole.Dir, paths))))
-	advice := r.scope.Redact(adviseOnStale(first, r.l.Path))
+		read.Command.Loop.Pos, read.Reader, joinNames(shortenPaths(r.l.Whole.Dir, read.Paths))))
+	advice := r.scope.Redact(adviseOnStale(read, r.l.Path))
 	if r.Mode == mode.Plan {
 		r.state.warnOfRefusal(r.l, message, advice)
 		return nil
@@ -131,17 +150,16 @@ func (r *run) admitStaleOutputs(ctx context.Context) *exit.Refusal {
 	return exit.Refuse(exit.Invalid, "%s; %s", message, advice)
 }
 
-// adviseOnStale returns the ways to end the refusal for the outputs of c.
-func adviseOnStale(c *stale.Command, manifest string) string {
-	if c.Prune == nil && len(c.Others) == 0 {
+// adviseOnStale returns the ways to end the refusal.
+func adviseOnStale(read *stale.Read, manifest string) string {
+	if !read.IsUnverified {
 		return "beside for_each, write prune: true to move such outputs to the backup, or prune: false to keep them; or delete them yourself"
 	}
-	command := "settle forget " + posix.Quote(c.ID)
+	command := "settle forget " + posix.Quote(read.Command.ID)
 	if manifest != argfiles.DefaultManifest {
 		command += " " + posix.Quote(manifest)
 	}
-	return "prune moves only files that are unchanged since the item's last success and below no symlink; " +
-		"delete the others yourself, or keep the item's files with: " + command
+	return unverifiedReason + "; delete the file, or keep it with: " + command
 }
 
 // pruneStaleOutputs moves the outputs to the backup, or names them in a plan. It begins with the last stage, because a kill
@@ -201,23 +219,31 @@ func (r *run) putBackStaleOutputs() {
 	}
 }
 
-// noteUndecidedOutputs names the stale outputs of loops without `prune` in the run that drops the last states of their
-// commands, unless a plan has warned of the refusal. It returns the ids of all former items.
+// noteUndecidedOutputs names the stale files that stay without `prune: false`, in the run that drops the last
+// states of their commands, unless a plan has warned of the refusal. It returns the ids of all former items.
 func (r *run) noteUndecidedOutputs() (isStale map[string]bool) {
 	isStale, isNew := map[string]bool{}, map[string]bool{}
 	for _, id := range r.state.removedCommands {
 		isNew[id] = true
 	}
-	var paths []string
+	var outputs, unverified []string
 	for _, c := range r.stale {
-		if isStale[c.ID] = true; c.Prune == nil && isNew[c.ID] {
-			paths = append(paths, c.Outputs...)
+		if isStale[c.ID] = true; !isNew[c.ID] || c.IsKept() {
+			continue
+		}
+		if unverified = append(unverified, c.Unverified...); c.Prune == nil {
+			outputs = append(outputs, c.Outputs...)
 		}
 	}
-	if paths != nil && r.state.refusal == nil {
-		r.scope.Alert("left behind, because the source has left its loop: "+joinNames(nameFiles(r.l.Whole.Dir, paths)),
-			"beside for_each, write prune: true to move such outputs to the backup, or prune: false to keep them")
+	note := func(paths []string, advice string) {
+		if paths != nil && r.state.refusal == nil {
+			paths = slices.Compact(slices.Sorted(slices.Values(paths))) // items may share a directory
+			names := joinNames(nameFiles(r.l.Whole.Dir, paths))
+			r.scope.Alert("left behind, because the source has left its loop: "+names, advice)
+		}
 	}
+	note(outputs, "beside for_each, write prune: true to move such outputs to the backup, or prune: false to keep them")
+	note(unverified, unverifiedReason)
 	return isStale
 }
 

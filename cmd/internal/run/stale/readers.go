@@ -1,8 +1,10 @@
 package stale
 
 import (
+	"cmp"
 	"fmt"
 	"path/filepath"
+	"slices"
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/fileset"
@@ -50,6 +52,65 @@ func NewReaders(m *model.Manifest) *Readers {
 		}
 	}
 	return x
+}
+
+// Read is a group of stale files that the run would read, and that have the same remedy.
+type Read struct {
+	Command      *Command // the former item of the first path
+	Reader       string   // the id of a resource that reads the first path
+	Paths        []string // absolute
+	IsUnverified bool     // the paths are from Command.Unverified
+}
+
+// FindUndecided returns the files that make settle refuse the run, or nil. These are the outputs of one loop
+// without `prune`, or else the unverified files of one item, because settle forget takes one item.
+func (x *Readers) FindUndecided(commands []Command) *Read {
+	var read Read
+	for i := range commands {
+		if c := &commands[i]; c.Prune == nil && (read.Command == nil || read.Command.Loop == c.Loop) {
+			x.addRead(&read, c, c.Outputs)
+		}
+	}
+	for i := 0; read.Command == nil && i < len(commands); i++ {
+		read.IsUnverified = true
+		if c := &commands[i]; !c.IsKept() {
+			x.addRead(&read, c, c.Unverified)
+		}
+	}
+	if read.Command == nil {
+		return nil
+	}
+	return &read
+}
+
+// addRead adds the paths of c that a resource reads.
+func (x *Readers) addRead(read *Read, c *Command, paths []string) {
+	for _, path := range paths {
+		if id := x.Find(path); id != "" {
+			read.Command, read.Reader = cmp.Or(read.Command, c), cmp.Or(read.Reader, id)
+			read.Paths = append(read.Paths, path)
+		}
+	}
+}
+
+// MapItems returns the stale files of commands that are the each.value of an item of m, by the id of that item.
+func MapItems(m *model.Manifest, commands []Command) map[string]string {
+	isStale, dirs, paths := map[string]bool{}, map[model.Pos]string{}, map[string]string{}
+	for i := range commands {
+		for _, path := range slices.Concat(commands[i].Outputs, commands[i].Unverified) {
+			isStale[path] = true
+		}
+	}
+	for _, loop := range m.FileLoops {
+		dirs[loop.NamePos] = loop.Dir
+	}
+	for n := range m.Resources {
+		r := &m.Resources[n]
+		if path := filepath.Join(dirs[r.Pos], r.Footprint.LoopValue); isStale[path] {
+			paths[r.ID()] = path
+		}
+	}
+	return paths
 }
 
 // Find returns the id of a resource that reads the absolute path through a loop, a directory or a wildcard, or "".

@@ -25,19 +25,25 @@ type Command struct {
 	Loop    *model.FileLoop
 	Prune   *bool    // from its loop, or from the loop that has generated its source; nil if neither has the property
 	Outputs []string // absolute; unchanged since its last success, below no symlink, and claimed by no resource
-	Others  []string // absolute; the other unclaimed files at its plain paths, which may be the user's and are never removed
+
+	// Unverified has the absolute paths of the other unclaimed files that match its `generates`. They may be the
+	// user's, and are never removed.
+	Unverified []string
 }
 
 // IsPruned reports whether the outputs are to be removed.
 func (c *Command) IsPruned() bool { return c.Prune != nil && *c.Prune }
 
+// IsKept reports whether the files are to stay, and may be read.
+func (c *Command) IsKept() bool { return c.Prune != nil && !*c.Prune }
+
 // ListUndecided returns the files that stay, and that no run may read until the user decides about them.
 func (c *Command) ListUndecided() []string {
 	switch {
 	case c.Prune == nil:
-		return slices.Concat(c.Outputs, c.Others)
+		return slices.Concat(c.Outputs, c.Unverified)
 	case *c.Prune:
-		return c.Others
+		return c.Unverified
 	}
 	return nil
 }
@@ -67,10 +73,10 @@ func Record(m *model.Manifest, memory *inputs.Memory) {
 }
 
 // Forget deletes the declaration of the item with this id, or of all undeclared items if id is "". Their outputs then count as
-// ordinary files. It returns the number of such items. A named item may still be in m, if its source has yet to be pruned.
+// ordinary files. It returns the number of such items. It leaves an item that m declares.
 func Forget(m *model.Manifest, memory *inputs.Memory, id string) (count int) {
 	items := memory.ListLoopItems()
-	for n := 0; id == "" && n < len(m.Resources); n++ {
+	for n := range m.Resources {
 		delete(items, m.Resources[n].ID())
 	}
 	for item := range items {
@@ -111,7 +117,7 @@ func Find(ctx context.Context, m *model.Manifest, memory *inputs.Memory, stateDi
 			}
 			c.Outputs = slices.DeleteFunc(memory.ListOutputs(ctx, id, key), claims.Cover)
 			c.Outputs = slices.DeleteFunc(c.Outputs, func(path string) bool { return item.IsAccidentalMatch(path) || f.isBelowSymlink(path) })
-			c.Others = subtract(slices.DeleteFunc(item.ListExisting(stateDir), claims.Cover), c.Outputs)
+			c.Unverified = subtract(slices.DeleteFunc(item.ListPossibleOutputs(stateDir), claims.Cover), c.Outputs)
 			if decided[id] = c; c.IsPruned() {
 				found = append(found, c)
 				f.markPruned(c.Outputs)
@@ -124,7 +130,7 @@ func Find(ctx context.Context, m *model.Manifest, memory *inputs.Memory, stateDi
 		found = append(found, decided[id])
 	}
 	for i := range found { // items may share a directory
-		found[i].Others = slices.DeleteFunc(found[i].Others, func(path string) bool { return f.pruned[path] })
+		found[i].Unverified = slices.DeleteFunc(found[i].Unverified, func(path string) bool { return f.pruned[path] })
 	}
 	return found
 }
