@@ -2,7 +2,6 @@ package shell
 
 import (
 	"cmp"
-	"slices"
 
 	"mvdan.cc/sh/v3/syntax"
 )
@@ -149,7 +148,7 @@ func (f *failures) visit(s *syntax.Stmt, status fate) {
 	case status == inList:
 	case s.Background:
 		status = f.enterSubshell(s, discarded)
-	case s.Negated && slices.ContainsFunc(listMembers(s.Cmd), compares):
+	case s.Negated && endsInComparison(listMembers(f.findLast(s).Cmd)):
 		status = tested
 	case s.Negated: // the branch reacts to a failure, as in: if ! dump | gzip; then ok=0; fi
 		status = handled

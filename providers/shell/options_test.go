@@ -95,11 +95,13 @@ func TestChooseOptions(t *testing.T) {
 		"if ! dump | gzip; then ok=0; fi":                   pipefail,
 		"if ! dump | grep -v x | gzip; then exit $rc; fi":   pipefail,
 		"test -d . && ! dump | gzip && exit 1; rm f":        both,
+		"if ! diff a b | tee log; then exit 1; fi":          pipefail,
 		"while ! a | b; do c; done":                         both,
 
 		// A negated comparison or search only selects a branch.
 		"if ! grep -v '^#' list | cmp -s - cur; then touch restarted; fi": none,
 		"if ! diff a b | grep -v '^[0-9]'; then a; fi":                    none,
+		"same() { a | cmp - b; }; if ! same; then c; fi":                  errexit,
 		"if ! a | grep -q x; then exit 1; fi":                             none,
 
 		// A list as a writer keeps -e if pipefail reports its failure.
