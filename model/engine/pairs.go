@@ -175,11 +175,11 @@ func (w *walk) act(ctx context.Context, t Task) (model.Result, Rest) {
 	} else if ok && c.early != nil && t.Ask.Refresh == model.No {
 		return *c.early, nil
 	}
-	return w.actUnlessUnopened(ctx, t)
+	return w.actIfOpened(ctx, t)
 }
 
-// actUnlessUnopened calls Options.Act, and fails a step that has work although its opener has not run.
-func (w *walk) actUnlessUnopened(ctx context.Context, t Task) (model.Result, Rest) {
+// actIfOpened calls Options.Act, and fails a step that has work although its opener has not run.
+func (w *walk) actIfOpened(ctx context.Context, t Task) (model.Result, Rest) {
 	o, rest := w.opts.Act(ctx, t)
 	if rest != nil && t.idleOpener != "" {
 		return failed(t.Resource, o, errors.New("it became due only after "+t.idleOpener+" had found no work: apply again")), nil

@@ -39,7 +39,7 @@ func (j *Request) HideStaleOutputs(ctx context.Context, l *scope.Project) *model
 
 // RetryWithoutStaleOutputs loads a manifest with unresolved references again, without the outputs that a run would
 // remove. A later loop's item for such an output may `require` a command that no longer exists. Call it right after
-// the load. stateDir is the flag.
+// the load. stateDir is the value of --state-dir.
 func RetryWithoutStaleOutputs(ctx context.Context, l *scope.Project, stateDir string) {
 	if l.Refused != nil && l.Unresolved != nil {
 		hidePruned(ctx, l, stateDir)
@@ -89,7 +89,7 @@ func adviseOnUnresolved(ctx context.Context, l *scope.Project, stateDir string) 
 	if m == nil || !stale.HasLoops(m) {
 		return
 	}
-	paths := stale.MapItems(m, openStaleFinder(ctx, l, stateDir)(m))
+	paths := stale.MapStaleSources(m, openStaleFinder(ctx, l, stateDir)(m))
 	for i := range l.Report.Problems {
 		if p := &l.Report.Problems[i]; paths[p.ID] != "" {
 			name := strings.TrimPrefix(paths[p.ID], m.Dir+"/")
@@ -151,7 +151,7 @@ func (r *run) admitStaleOutputs(ctx context.Context) *exit.Refusal {
 }
 
 // adviseOnStale returns the ways to end the refusal.
-func adviseOnStale(read *stale.Read, manifest string) string {
+func adviseOnStale(read *stale.Conflict, manifest string) string {
 	if !read.IsUnverified {
 		return "beside for_each, write prune: true to move such outputs to the backup, or prune: false to keep them; or delete them yourself"
 	}
@@ -159,7 +159,7 @@ func adviseOnStale(read *stale.Read, manifest string) string {
 	if manifest != argfiles.DefaultManifest {
 		command += " " + posix.Quote(manifest)
 	}
-	return unverifiedReason + "; delete the file, or keep it with: " + command
+	return unverifiedReason + "; delete what is stale, or keep all files of the item with: " + command
 }
 
 // pruneStaleOutputs moves the outputs to the backup, or names them in a plan. It begins with the last stage, because a kill

@@ -54,8 +54,8 @@ func NewReaders(m *model.Manifest) *Readers {
 	return x
 }
 
-// Read is a group of stale files that the run would read, and that have the same remedy.
-type Read struct {
+// Conflict is a group of stale files that the run would read, and that have the same remedy.
+type Conflict struct {
 	Command      *Command // the former item of the first path
 	Reader       string   // the id of a resource that reads the first path
 	Paths        []string // absolute
@@ -64,8 +64,8 @@ type Read struct {
 
 // FindUndecided returns the files that make settle refuse the run, or nil. These are the outputs of one loop
 // without `prune`, or else the unverified files of one item, because settle forget takes one item.
-func (x *Readers) FindUndecided(commands []Command) *Read {
-	var read Read
+func (x *Readers) FindUndecided(commands []Command) *Conflict {
+	var read Conflict
 	for i := range commands {
 		if c := &commands[i]; c.Prune == nil && (read.Command == nil || read.Command.Loop == c.Loop) {
 			x.addRead(&read, c, c.Outputs)
@@ -84,7 +84,7 @@ func (x *Readers) FindUndecided(commands []Command) *Read {
 }
 
 // addRead adds the paths of c that a resource reads.
-func (x *Readers) addRead(read *Read, c *Command, paths []string) {
+func (x *Readers) addRead(read *Conflict, c *Command, paths []string) {
 	for _, path := range paths {
 		if id := x.Find(path); id != "" {
 			read.Command, read.Reader = cmp.Or(read.Command, c), cmp.Or(read.Reader, id)
@@ -93,8 +93,8 @@ func (x *Readers) addRead(read *Read, c *Command, paths []string) {
 	}
 }
 
-// MapItems returns the stale files of commands that are the each.value of an item of m, by the id of that item.
-func MapItems(m *model.Manifest, commands []Command) map[string]string {
+// MapStaleSources returns the stale files of commands that are the each.value of an item of m, by the id of that item.
+func MapStaleSources(m *model.Manifest, commands []Command) map[string]string {
 	isStale, dirs, paths := map[string]bool{}, map[model.Pos]string{}, map[string]string{}
 	for i := range commands {
 		for _, path := range slices.Concat(commands[i].Outputs, commands[i].Unverified) {

@@ -71,7 +71,7 @@ func (w *Walk) waitForStoppedCommand(n int) prune.Stay {
 	if !exists || f.index > n || w.Schedule.AffectsLogins(n) {
 		return prune.Stay{}
 	}
-	advice := "; correct that failure. Only if " + f.result.ID + " does not need these files, apply with `--only " +
+	advice := "; correct that failure. If " + f.result.ID + " does not need these files, you can apply with `--only " +
 		shelltext.Quote(w.node(n).ID()) + "`, or declare the removal before the commands"
 	return waitFor(failedResource, f.cause(), "has failed and "+f.result.ID+" has not run"+advice)
 }
