@@ -43,22 +43,22 @@ func listIgnored(t *testing.T, p *Payload, listsAll bool) (names string) {
 }
 
 func TestANoteNamesTheSentFilesThatASubmoduleIgnores(t *testing.T) {
-	outside := files{"settle.yaml": "include: ../common/a.yaml\n", "../common/a.yaml": writes("a"), "../common/vendor/.gitignore": ".env", "../common/vendor/.env": ""}
+	outside := files{"settle.yaml": "include: ../common/a.yaml\n", "../common/a.yaml": writes("a"), "../common/vendor/.gitignore": "*.env", "../common/vendor/a.env": ""}
 	for _, c := range []struct {
 		name    string
 		project files
 		want    string
 	}{
 		{"none", nil, ""},
-		{"a file", files{"tools/.env": ""}, "tools/.env"},
-		{"each submodule has its own rules", files{"tools/a.log": "", "tools/inner/a.log": "", "tools/inner/.env": ""}, "tools/inner/a.log"},
+		{"a file", files{"tools/a.env": ""}, "tools/a.env"},
+		{"each submodule has its own rules", files{"tools/a.log": "", "tools/inner/a.log": "", "tools/inner/a.env": ""}, "tools/inner/a.log"},
 		{"a directory stands for its files", files{"tools/dist/a": "", "tools/dist/b/c": ""}, "tools/dist"},
 		{"not a file that stays behind", files{"tools/dist/a.key": privateKey}, ""},
 		{"not a file that the manifest names", files{"settle.yaml": declares("file", "/a: {source: tools/dist/a}"), "tools/dist/a": "", "tools/dist/b": ""}, "tools/dist/b"},
-		{"not in a directory that it names", files{"settle.yaml": declares("exec", "a: {command: ./run, inputs: [tools]}"), "tools/.env": ""}, ""},
-		{"not what ! keeps", files{".settleignore": "!tools/dist", "tools/dist/a": "", "tools/.env": ""}, "tools/.env"},
-		{"! before the submodule keeps nothing in it", files{".settleignore": "!tools", "tools/.env": ""}, "tools/.env"},
-		{"beside an included file outside of the project", outside, "../common/vendor/.env"},
+		{"not in a directory that it names", files{"settle.yaml": declares("exec", "a: {command: ./run, inputs: [tools]}"), "tools/a.env": ""}, ""},
+		{"not what ! keeps", files{".settleignore": "!tools/dist", "tools/dist/a": "", "tools/a.env": ""}, "tools/a.env"},
+		{"! before the submodule keeps nothing in it", files{".settleignore": "!tools", "tools/a.env": ""}, "tools/a.env"},
+		{"beside an included file outside of the project", outside, "../common/vendor/a.env"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			if got := listIgnored(t, openWithSubmodules(t, c.project), false); got != c.want {

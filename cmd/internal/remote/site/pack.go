@@ -123,7 +123,7 @@ func (c *choice) addIfAllowed(ctx context.Context, file string, needs Needs) err
 // addNamed adds a file, or a directory with all its contents.
 func (c *choice) addNamed(ctx context.Context, name string, fate Fate) error {
 	hasHeld := func() bool {
-		return slices.ContainsFunc(c.Held(Linked, Key, Values, Untracked), func(held string) bool { return IsBelow(held, name) })
+		return slices.ContainsFunc(c.Held(Linked, Key, Values, Untracked, Hidden), func(held string) bool { return IsBelow(held, name) })
 	}
 	if info, err := c.statOnce(name); err != nil || !info.IsDir() || fate == Sent && !hasHeld() {
 		c.add(name)
