@@ -3,6 +3,7 @@ package publish
 import (
 	"errors"
 	"fmt"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -98,6 +99,7 @@ func (f *reportFiles) write(reports []model.Report, families []render.Family, en
 			format, _ := render.FindFormat(r.Format) // UnmarshalText has checked it
 			o := render.Options{Graphs: f.graphs, Families: families}
 			if format.Follows {
+				o.WorkDir, _ = os.Getwd()                              // without it, the path of an unnamed manifest stays relative
 				o.Previous, _ = bounded.ReadFile(r.Path, bounded.Data) // without the file there are no earlier runs to count
 			}
 			err = writeReport(r.Path, format.Render(reports, o))

@@ -3,6 +3,7 @@ package publish
 import (
 	"errors"
 	"fmt"
+	"os"
 	"slices"
 
 	"github.com/settle-cm/settle/cmd/internal/bounded"
@@ -186,6 +187,7 @@ func renderHosts(file File, runs []runinfo.HostRun) []byte {
 	}
 	o := render.Options{ByHost: true}
 	if format.Follows {
+		o.WorkDir, _ = os.Getwd()                                 // without it, the path of an unnamed manifest stays relative
 		o.Previous, _ = bounded.ReadFile(file.Path, bounded.Data) // a missing file means no earlier runs
 		o.Families = render.HelperFamilies(listHelperCounts(runs))
 	}

@@ -29,8 +29,7 @@ type Sample struct {
 // Label is one dimension of a sample.
 type Label struct{ Name, Value string }
 
-// Labels returns the labels of every metric about a manifest. Without them the files
-// of several manifests on one machine would collide.
+// Labels returns the labels of every metric about a run. Metrics adds the label `project`.
 func Labels(r *model.Report) []Label {
 	return []Label{{"manifest", r.Manifest}, {"mode", r.Mode}}
 }
@@ -75,7 +74,8 @@ func Metrics(reports []model.Report, o Options) []byte {
 			families[n+1].Samples = append(families[n+1].Samples, Sample{Labels: labels, Value: value})
 		}
 	}
-	return exposeFamilies(slices.Concat(families, checks.list(), gauges.list(), o.Families))
+	families = slices.Concat(families, checks.list(), gauges.list(), o.Families)
+	return exposeFamilies(addProjectLabels(families, nameProjects(reports, o.WorkDir)))
 }
 
 // statusSamples counts the resources of each status of the report's mode. Zero is
@@ -129,10 +129,11 @@ func sampleName(name string, labels []Label) string {
 
 var escapeLabel = strings.NewReplacer(`\`, `\\`, `"`, `\"`).Replace
 
-// previousValue returns the value of a sample in a file, 0 when the file has none.
+// previousValue returns the value of a sample in a file, 0 when the file has none. It ignores the
+// label `project`, which files before 0.12 lack, and which is the path while a manifest's name cannot be read.
 func previousValue(file []byte, sample string) float64 {
 	for line := range strings.Lines(string(file)) {
-		if text, ok := strings.CutPrefix(line, sample+" "); ok {
+		if text, ok := strings.CutPrefix(projectLabel().ReplaceAllString(line, ""), sample+" "); ok {
 			if value, err := strconv.ParseFloat(strings.TrimSpace(text), 64); err == nil {
 				return value
 			}

@@ -129,6 +129,22 @@ func TestMetricsKeepTheLastSuccess(t *testing.T) {
 	}
 }
 
+func TestMetricsNameTheirProject(t *testing.T) {
+	for _, c := range []struct{ name, manifest, want string }{
+		{"shop", "settle.yaml", "shop"},
+		{"", "settle.yaml", "/srv/blog/settle.yaml"},
+		{"", "/etc/site.yaml", "/etc/site.yaml"},
+	} {
+		r := report("apply", 1, nil)
+		r.Name, r.Manifest = c.name, c.manifest
+		older := lastSuccess + `{manifest="` + c.manifest + `",mode="apply"} 7` + "\n" // as 0.11 wrote it
+		f := parseMetrics(t, Metrics([]settle.Report{r}, Options{WorkDir: "/srv/blog", Previous: []byte(older)}))
+		if got := value(t, f[lastSuccess], map[string]string{"project": c.want}); got != 7 {
+			t.Errorf("%s: the last success was at %v", c.want, got)
+		}
+	}
+}
+
 func TestMetricsOfTypesFollowThoseOfSettle(t *testing.T) {
 	labels := []Label{{"site", "lab"}, {"manifest", "site.yaml"}}
 	families := []Family{
