@@ -103,7 +103,10 @@ func (b *blockedRun) interrupt(signals []os.Signal, args ...string) string {
 			break
 		}
 	}
-	for _, signal := range signals {
+	for i, signal := range signals {
+		if i > 0 {
+			time.Sleep(2 * time.Second) // a signal within half a second of the first would count as a duplicate
+		}
 		_ = cmd.Process.Signal(signal) // the exit code shows a failure
 	}
 	if err := cmd.Wait(); cmd.ProcessState.ExitCode() < 128 {
