@@ -88,6 +88,7 @@ func (c *Client) open(ctx context.Context, u *url.URL, r download.Request) (io.R
 		return nil, 0, describe(err, u)
 	}
 	request.Header.Set("User-Agent", "settle")
+	request.Header.Set("Accept-Encoding", "identity") // without the header, a server may compress (RFC 9110, 12.5.3)
 	for _, h := range r.Headers {
 		if http.CanonicalHeaderKey(h.Key) == "Host" {
 			request.Host = h.Value.Text

@@ -16,34 +16,45 @@ const maxRetryAfter = 5 * time.Minute
 // because there may be no retry.
 type pauses struct {
 	mu    sync.Mutex
-	until map[string]time.Time
+	until map[string]pause
+}
+
+// pause is a Retry-After deadline.
+type pause struct {
+	end     time.Time
+	tooLong error // for an attempt that would have to wait longer than maxRetryAfter
 }
 
 // note records a response's Retry-After, and returns err with the delay added to its message.
 func (p *pauses) note(address string, r *http.Response, err error) error {
 	wait := retryAfter(r.Header, time.Now())
-	switch {
-	case wait <= 0:
+	if wait <= 0 {
 		return err
-	case wait > maxRetryAfter:
-		return fmt.Errorf("%w; the server asks to wait %s, and settle waits at most %s", err, wait, maxRetryAfter)
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.until == nil {
-		p.until = map[string]time.Time{}
+		p.until = map[string]pause{}
 	}
-	p.until[address] = time.Now().Add(wait)
+	tooLong := fmt.Errorf("%w; the server asks to wait %s, and settle waits at most %s", err, wait, maxRetryAfter)
+	p.until[address] = pause{end: time.Now().Add(wait), tooLong: tooLong}
+	if wait > maxRetryAfter {
+		return tooLong
+	}
 	return fmt.Errorf("%w; the server asks to wait %s: with tries, settle waits and tries again", err, wait)
 }
 
-// wait waits until a URL may be requested again.
+// wait waits until a URL may be requested again. If that would take longer than maxRetryAfter, it fails at once.
 func (p *pauses) wait(ctx context.Context, address string) error {
 	p.mu.Lock()
-	left := time.Until(p.until[address])
+	asked := p.until[address]
 	p.mu.Unlock()
-	if left <= 0 {
+	left := time.Until(asked.end)
+	switch {
+	case left <= 0:
 		return nil
+	case left > maxRetryAfter:
+		return asked.tooLong
 	}
 	select {
 	case <-ctx.Done():

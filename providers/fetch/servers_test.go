@@ -18,6 +18,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/download"
 )
 
@@ -44,6 +45,38 @@ func TestURLsAreSentWithTheirEscapes(t *testing.T) {
 			if _, err := (&Client{}).Get(t.Context(), request, &got); err != nil || got.String() != want {
 				t.Errorf("%s: the server got %q, %v; want %q", request.URL, &got, err, want)
 			}
+		}
+	}
+}
+
+func TestEachRequestAsksForTheStoredBytes(t *testing.T) {
+	t.Parallel()
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		_, _ = io.WriteString(w, r.Header.Get("Accept-Encoding")) // the client notices
+	}))
+	defer server.Close()
+	moved := httptest.NewServer(http.RedirectHandler(server.URL, http.StatusFound))
+	defer moved.Close()
+	for _, address := range []string{server.URL, moved.URL} {
+		var got bytes.Buffer
+		if _, err := (&Client{}).Get(t.Context(), download.Request{URL: address}, &got); err != nil || got.String() != "identity" {
+			t.Errorf("%s: the server got %q, %v", address, &got, err)
+		}
+	}
+}
+
+func TestAnInvalidLocationIsShownWithoutItsSecrets(t *testing.T) {
+	t.Parallel()
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		w.Header().Set("Location", r.Header.Get("To"))
+		w.WriteHeader(http.StatusFound)
+	}))
+	defer server.Close()
+	for _, location := range []string{"http://127.0.0.1:port/a?s=secret", "/a?s=secret#%zz", "http://u:secret@127.0.0.1:port/a"} {
+		request := download.Request{URL: server.URL, Headers: []model.Pair{{Key: "To", Value: model.Value{Text: location}}}}
+		_, err := (&Client{}).Get(t.Context(), request, io.Discard)
+		if err == nil || !strings.Contains(err.Error(), "Location") || strings.Contains(err.Error(), "secret") {
+			t.Errorf("%s: %v", location, err)
 		}
 	}
 }
@@ -82,7 +115,7 @@ func TestRetryAfterDelaysTheNextAttempt(t *testing.T) {
 	}{
 		"120":                           {"asks to wait 2m0s: with tries", 1},
 		"Mon, 02 Jan 2006 15:03:00 GMT": {"asks to wait 3m0s: with tries", 1},
-		"3600":                          {"asks to wait 1h0m0s, and settle waits at most 5m0s", 2},
+		"3600":                          {"asks to wait 1h0m0s, and settle waits at most 5m0s", 1},
 		"soon":                          {"429 Too Many Requests", 2},
 	} {
 		requests.Store(0)

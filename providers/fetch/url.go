@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/secret"
 )
 
 const schemeFile = "file"
@@ -65,10 +66,24 @@ type escapingLocations struct{ http.RoundTripper }
 
 func (t escapingLocations) RoundTrip(request *http.Request) (*http.Response, error) {
 	response, err := t.RoundTripper.RoundTrip(request)
-	if err == nil && response.Header.Get("Location") != "" {
-		response.Header.Set("Location", escape(response.Header.Get("Location")))
+	if err != nil || response.Header.Get("Location") == "" {
+		return response, err
 	}
-	return response, err
+	location := escape(response.Header.Get("Location"))
+	if _, err := url.Parse(location); err != nil { // net/http quotes it in its error, and the query may have a signature
+		location = cutSecrets(location)
+	}
+	response.Header.Set("Location", location)
+	return response, nil
+}
+
+// cutSecrets returns an invalid URL without its query, its fragment and its credentials. The result is invalid too.
+func cutSecrets(invalid string) string {
+	shown := secret.HideCredentials(invalid[:strings.IndexAny(invalid+"?", "?#")])
+	if _, err := url.Parse(shown); err == nil { // the mistake was in a removed part
+		return shown + "#%"
+	}
+	return shown
 }
 
 // isSameServer reports whether two URLs have one host and one port. The default ports count as
@@ -109,7 +124,7 @@ func checkRedirect(next *http.Request, before []*http.Request) error {
 	}
 	next.Header.Del("Referer")
 	if foreign {
-		next.Header = http.Header{"User-Agent": first.Header["User-Agent"]}
+		next.Header = http.Header{"User-Agent": first.Header["User-Agent"], "Accept-Encoding": first.Header["Accept-Encoding"]}
 		next.Host = ""
 	}
 	return nil
