@@ -46,13 +46,13 @@ func decompress(ctx context.Context, archive *os.File, format string) (io.Reader
 		r, err := newPaddedGzip(in)
 		return r, func() {}, err
 	case "tar.bz2":
-		return &paddedBzip2{in, bzip2.NewReader(in)}, func() {}, nil
+		return &padded{in, bzip2.NewReader(in), afterStream}, func() {}, nil
 	case "tar.zst":
 		r, err := zstd.NewReader(in, zstd.WithDecoderMaxWindow(maxWindow), zstd.WithDecoderConcurrency(1), zstd.WithDecoderLowmem(true))
 		if err != nil {
 			return nil, nil, err
 		}
-		return r, r.Close, nil
+		return &padded{in, r, zstd.ErrMagicMismatch}, r.Close, nil
 	case "tar.xz":
 		r, err := newXZReader(in, archive)
 		if errors.Is(err, errXZFilter) {

@@ -4,6 +4,7 @@ import (
 	"archive/zip"
 	"bytes"
 	"encoding/binary"
+	"errors"
 	"fmt"
 	"hash/crc32"
 	"io/fs"
@@ -91,6 +92,8 @@ func TestArchivesAsProgramsWriteThem(t *testing.T) {
 		"padded gzip":          {script: "tar -cz a" + pad, name: "x.tar.gz"},
 		"padded bzip2":         {script: "tar -c a | bzip2" + pad, name: "x.tar.bz2"},
 		"padded gzip members":  {script: "tar -cf t a; (head -c 600 t | gzip; tail -c +601 t | gzip)" + pad, name: "x.tgz"},
+		"padded zstd":          {script: "tar -c a | zstd -q" + pad, name: "x.tar.zst"},
+		"data after zstd":      {script: "tar -c a | zstd -q" + pad + " a", name: "x.tar.zst", fails: "other data follows its end"},
 		"data after the zeros": {script: "tar -cz a" + pad + " a", name: "x.tgz", fails: "other data follows its end"},
 		"pzstd":                {script: "tar -c a | pzstd -qc", name: "x.tar.zst"},
 		"a long window":        {script: "tar -c a | zstd -q --long=30", name: "x.tar.zst", fails: "zstd --long"},
@@ -138,5 +141,18 @@ func TestArchivesAsProgramsWriteThem(t *testing.T) {
 				t.Errorf("%d bytes, %v", len(text), err)
 			}
 		})
+	}
+}
+
+func TestDeflate64IsRefusedByName(t *testing.T) {
+	t.Parallel()
+	var packed bytes.Buffer
+	w := zip.NewWriter(&packed)
+	_, err := w.CreateRaw(&zip.FileHeader{Name: "a", Method: zipDeflate64})
+	if err := errors.Join(err, w.Close()); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := unpackBytes(t, packed.Bytes(), Options{Format: "zip"}); err == nil || !strings.Contains(err.Error(), "Deflate64") {
+		t.Errorf("got %v", err)
 	}
 }

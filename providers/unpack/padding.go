@@ -41,18 +41,19 @@ func (g *paddedGzip) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// paddedBzip2 reads a bzip2 file that may end in zeros.
-type paddedBzip2 struct {
+// padded reads a bzip2 or zstd file that may end in zeros.
+type padded struct {
 	in      *bufio.Reader
 	content io.Reader
+	atZeros error // the error of content when no further stream follows a complete stream
 }
 
 // afterStream is compress/bzip2's error for trailing data after a complete stream.
 const afterStream = bzip2.StructuralError("bad magic value in continuation file")
 
-func (b *paddedBzip2) Read(p []byte) (int, error) {
+func (b *padded) Read(p []byte) (int, error) {
 	n, err := b.content.Read(p)
-	if errors.Is(err, afterStream) {
+	if errors.Is(err, b.atZeros) {
 		err = skipZeros(b.in)
 	}
 	return n, err

@@ -13,9 +13,10 @@ import (
 )
 
 const (
-	encrypted   = 0x1     // in the flags of an entry
-	zipBzip2    = 12      // a method of compression
-	maxLinkText = 4 << 10 // bytes of a link's target
+	encrypted    = 0x1     // in the flags of an entry
+	zipBzip2     = 12      // a method of compression
+	zipDeflate64 = 9       // a method that no library of settle reads
+	maxLinkText  = 4 << 10 // bytes of a link's target
 )
 
 // hasZipDirectory reports whether a file ends as a zip archive does.
@@ -73,6 +74,9 @@ func (t *tree) addZipEntry(f *zip.File) error {
 	case 0, fs.ModeSymlink:
 	default:
 		return t.refuse(name, "it is a device or a pipe")
+	}
+	if f.Method == zipDeflate64 {
+		return t.refuse(name, "it is compressed with Deflate64, which settle cannot read: unpack the archive with unzip in an exec")
 	}
 	r, err := f.Open()
 	if err != nil {
