@@ -189,18 +189,36 @@ runs:
       env:
         COMMAND: ${{ inputs.command }}
         KEY: ${{ steps.state.outputs.key }}
+        PLAN: ${{ inputs.plan }}
+        DEFAULT: refs/heads/${{ github.event.repository.default_branch }}
       run: |
         dir=$(mktemp -d "$RUNNER_TEMP/settle.XXXXXX")/.settle-state
         echo "dir=$dir" >>"$GITHUB_OUTPUT"
-        [ -e .settle-state ] || exit 0
-        mv .settle-state "$dir"
+        if [ -e .settle-state ]; then mv .settle-state "$dir"; fi
         shopt -s nullglob
         set -- "$dir"/*/journal
-        if [ "$COMMAND" != apply ] || [ $# = 0 ]; then exit 0; fi
+        # A job reads only the caches of its own ref and of the default branch, so it misses the applies of other refs.
+        # The state is current only if this branch saved it, or this attempt of a tag's job: tags deploy in any order.
+        ref=$GITHUB_REF
+        if [ "$GITHUB_REF_TYPE" = tag ]; then ref=$GITHUB_REF@$GITHUB_RUN_ID-$GITHUB_RUN_ATTEMPT; fi
+        if [ "$COMMAND" != apply ] || [ -n "$PLAN" ]; then # the plan of a pull request is for its base branch
+          if [ -n "$GITHUB_BASE_REF" ]; then ref=refs/heads/$GITHUB_BASE_REF; fi
+        fi
+        if [ "$DEFAULT" = refs/heads/ ]; then DEFAULT=$GITHUB_REF; fi # a schedule names no branch, and runs on the default
+        saver=$(cat "$dir/.ref" 2>/dev/null || echo "$DEFAULT")
+        umask 077
+        if [ "$saver" != "$ref" ]; then # a plan and its apply write the same text, or the saved plan would be refused
+          for journal; do
+            grep -qsF "saved by $saver" "${journal%/*}/outdated" || echo "saved by $saver" >>"${journal%/*}/outdated"
+          done
+        fi
+        if [ "$COMMAND" != apply ]; then exit 0; fi
+        if [ ! -e "$dir" ]; then mkdir "$dir" && echo '*' >"$dir/.gitignore"; fi # as settle creates it
+        echo "$ref" >"$dir/.ref"
+        if [ $# = 0 ]; then exit 0; fi
         # Cache a copy that is marked as outdated. The next job restores it if this job never saves its state.
         echo "copy=$KEY-before" >>"$GITHUB_OUTPUT"
         cp -pR "$dir" .settle-state
-        umask 077
         for journal in .settle-state/*/journal; do echo "$KEY" >"${journal%/*}/outdated"; done
     - if: steps.move.outputs.copy != ''
       uses: actions/cache/save@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5

@@ -26,7 +26,7 @@ const (
 )
 
 // OutdatedState is the message for a state that has the marker journal.Outdated.
-const OutdatedState = "the state of the last apply was not saved"
+const OutdatedState = "the state may lack the last apply"
 
 // Status is the result of `settle status` for one host, and its JSON output.
 type Status struct {

@@ -146,6 +146,52 @@ func TestActionPassesStreamAsAVariable(t *testing.T) {
 	}
 }
 
+func TestActionMarksTheStateOfAnotherRefAsOutdated(t *testing.T) {
+	const main, topic = "GITHUB_REF=refs/heads/main", "GITHUB_REF=refs/heads/topic"
+	const pull = "GITHUB_REF=refs/pull/1/merge GITHUB_BASE_REF=main"
+	const tag = "GITHUB_REF=refs/tags/v2 GITHUB_REF_TYPE=tag GITHUB_RUN_ID=7 GITHUB_RUN_ATTEMPT=2"
+	for _, tt := range []struct {
+		name, command, env, saver string
+		wantMark, wantSaver       string
+	}{
+		{"the same branch", "apply", topic, "refs/heads/topic", "", "refs/heads/topic"},
+		{"a branch's first job", "apply", topic, "refs/heads/main", "refs/heads/main", "refs/heads/topic"},
+		{"an older cache", "apply", main, "", "", "refs/heads/main"},
+		{"an older cache on a branch", "apply", topic, "", "refs/heads/main", "refs/heads/topic"},
+		{"an older cache in a schedule", "apply", main + " DEFAULT=refs/heads/", "", "", "refs/heads/main"},
+		{"a tag", "apply", tag, "refs/heads/main", "refs/heads/main", "refs/tags/v2@7-2"},
+		{"the plan of a tag", "plan", tag, "refs/heads/main", "refs/heads/main", "refs/heads/main"},
+		{"a tag's second apply", "apply", tag, "refs/tags/v2@7-2", "", "refs/tags/v2@7-2"},
+		{"a tag's repeated job", "apply", tag, "refs/tags/v2@7-1", "refs/tags/v2@7-1", "refs/tags/v2@7-2"},
+		{"the plan of a pull request", "plan", pull, "refs/heads/main", "", "refs/heads/main"},
+		{"the apply of that plan", "apply", pull + " PLAN=plan.json", "refs/heads/main", "", "refs/heads/main"},
+		{"another apply of a pull request", "apply", pull, "refs/heads/main", "refs/heads/main", "refs/pull/1/merge"},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			step := actionStep(t, "move", map[string]string{"inputs.command": tt.command})
+			step.Env = slices.Concat(step.Env, []string{"DEFAULT=refs/heads/main"}, strings.Fields(tt.env))
+			if err := os.MkdirAll(filepath.Join(step.Dir, ".settle-state/site"), 0o700); err != nil {
+				t.Fatal(err)
+			}
+			writeFile(t, step.Dir, ".settle-state/site/journal", "")
+			if tt.saver != "" {
+				writeFile(t, step.Dir, ".settle-state/.ref", tt.saver+"\n")
+			}
+			if log, err := step.CombinedOutput(); err != nil {
+				t.Fatalf("%v:\n%s", err, log)
+			}
+			dir, _, _ := strings.Cut(strings.TrimPrefix(readFile(t, step.Dir, "github-output"), "dir="), "\n")
+			mark, _ := os.ReadFile(filepath.Join(dir, "site/outdated")) // a current state has none
+			if got := strings.TrimPrefix(strings.TrimSpace(string(mark)), "saved by "); got != tt.wantMark {
+				t.Errorf("the mark names %q, want %q", got, tt.wantMark)
+			}
+			if got := readFile(t, dir, ".ref"); got != tt.wantSaver+"\n" {
+				t.Errorf("the state is saved by %q, want %q", got, tt.wantSaver)
+			}
+		})
+	}
+}
+
 // usedAction matches a step's action, with its repository and its version.
 var usedAction = regexp.MustCompile(`uses: ([\w-]+/[\w-]+)[\w/-]*@([\w.]+)`)
 

@@ -20,7 +20,7 @@ resources:
       - reload: {provider: shell, command: echo >>/srv/target/reloads, refreshonly: true, subscribe: exec#upload}
 `
 
-const outdatedNote = "the state of the last apply was not saved"
+const outdatedNote = "the state may lack the last apply"
 
 // uploadWithAccident deploys one version, and then runs a job in which a script follows the upload of the next version.
 func (p *project) uploadWithAccident(script string) pipeline {
