@@ -33,6 +33,9 @@ func (f *replayState) toMemory() Memory {
 	if len(f.guardedFailures) > 0 {
 		m.GuardedFailures = f.guardedFailures
 	}
+	if len(f.lostOutputs) > 0 {
+		m.LostOutputs = f.lostOutputs
+	}
 	if len(f.refreshAttempts) > 0 {
 		m.RefreshAttempts = f.refreshAttempts
 	}

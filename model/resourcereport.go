@@ -58,7 +58,6 @@ type Declaration struct {
 // Presentation holds what the text formats need beside the JSON object.
 type Presentation struct {
 	Expects string // what counts as success, e.g. "expected 0, 2"; empty for 0
-	Quiet   bool   // text formats leave its output out
 
 	IsOutputLogged bool // the job log has the output of its command
 }
@@ -81,7 +80,7 @@ func NewResourceReport(r *Resource, result *Result, redact func(string) string) 
 		Causes:       slices.Clone(result.Causes),
 		Gauges:       result.Gauges,
 		CheckMS:      result.CheckDuration.Milliseconds(),
-		Presentation: Presentation{Expects: about.Expects, Quiet: about.Quiet},
+		Presentation: Presentation{Expects: about.Expects},
 	}
 	if HasCause(result.Causes, CauseChangedOutside) {
 		report.OutsideSince = result.LastRun
@@ -107,6 +106,9 @@ func NewResourceReport(r *Resource, result *Result, redact func(string) string) 
 		if w := &report.Warnings[i]; slices.Contains(result.Once, w.Message) {
 			w.OnceKey = w.Message
 		}
+	}
+	if about.Quiet {
+		report.Output, report.Truncated = "", false
 	}
 	if r.Sensitive {
 		report.redactAll()

@@ -33,6 +33,7 @@ type Result struct {
 	Missing      bool      // creates was missing before it acted
 	IsAssumed    bool      // it acts only for a refresh that is due because the state was lost
 	IsStillDue   bool      // it has failed, and its guards would still let it run
+	IsOutputLost bool      // its redirected standard output has not arrived whole; only settle task sets it
 	Settles      bool      // a refresh was due and Check decided not to act: nothing is owed any more
 	Owes         bool      // an earlier attempt may have changed something: its subscribers are owed a refresh
 	Refreshes    Certainty // whether it refreshes its subscribers

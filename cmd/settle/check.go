@@ -57,13 +57,13 @@ func (c *checkCommand) run(a *app) []exit.Ending {
 		ask = c.askHosts
 	}
 	site, end := ask(a, path)
+	a.environSecrets.RedactData(&site)
 	switch {
 	case len(site.Hosts) == 0 || end.Cause != nil:
 		return []exit.Ending{end}
 	case c.Output == "json":
 		a.print(escape.Invisible(render.Document(site)))
 	default:
-		a.redactFor(c.Output, &site)
 		a.print(render.FaultsText(site.Hosts, render.Options{Quiet: a.Quiet, Color: a.color}))
 	}
 	for _, file := range c.Report {

@@ -56,8 +56,7 @@ func (a *app) hideAzureSecrets(text []byte) []byte {
 
 // noteLoggingCommands prints a note, also under -q, if a command has printed a logging command that had no effect.
 func (a *app) noteLoggingCommands() {
-	isNoted := a.taskOutput != nil && a.taskOutput.Alterations.HasNotedCommand()
-	if a.logging.WasPrinted() && !isNoted {
+	if a.logging.WasPrinted() {
 		a.err.PrintText("note: settle has disabled a logging command in the output of a command, " +
 			"so the CI service has ignored it; to allow such commands, use --ci none")
 	}

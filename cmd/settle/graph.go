@@ -60,7 +60,7 @@ func (c *graphCommand) run(a *app) []exit.Ending {
 		return []exit.Ending{a.reportRefusal(l, c.Output)}
 	}
 	graph := publish.Graph(all, l.Manifest, results)
-	a.redactFor(c.Output, &graph)
+	a.environSecrets.RedactData(&graph)
 	a.print(render.Graphs[c.Output](graph))
 	return []exit.Ending{e}
 }

@@ -66,15 +66,15 @@ func (c *historyCommand) run(a *app) []exit.Ending {
 		return a.refuseState(o, exit.Refuse(exit.Usage, "%s: %w", o.Report.Manifest, err))
 	}
 	slices.Reverse(runs) // people look for the last one
-	a.redactFor(c.Output, &runs)
-	a.redactFor(c.Output, &refused)
+	a.environSecrets.RedactData(&runs)
+	a.environSecrets.RedactData(&refused)
 	switch {
 	case c.Output == "html":
 		past, err := publish.PastRuns(snap, runs)
 		if err != nil {
 			return a.refuseState(o, state.Refuse(err))
 		}
-		a.redactFor(c.Output, &past)
+		a.environSecrets.RedactData(&past)
 		a.print(render.HistoryPage(cmp.Or(o.Report.Name, o.Report.Manifest), o.Report.Manifest, runinfo.AddRefused(past, refused)))
 	case c.Output == "json":
 		slices.Reverse(refused)
@@ -135,7 +135,7 @@ func (c *showCommand) run(a *app) []exit.Ending {
 		report = publish.ReportFromRecord(&past, &o.Report)
 	}
 	if c.Output == "text" {
-		a.redactFor(c.Output, &past)
+		a.environSecrets.RedactData(&past)
 		a.print(render.RunHeader(&past))
 		if past.ExitCode == nil {
 			return []exit.Ending{o.end}
@@ -143,6 +143,6 @@ func (c *showCommand) run(a *app) []exit.Ending {
 	}
 	format, _ := render.FindFormat(c.Output) // Validate has checked it
 	options := render.Options{Verbose: a.Verbose, Color: a.color, Columns: a.columns, ASCII: terminal.IsASCII(os.Getenv)}
-	a.print(publish.Render(format, []model.Report{*report}, options, a.environSecrets))
+	a.print(format.Render([]model.Report{a.environSecrets.RedactReport(*report)}, options))
 	return []exit.Ending{o.end}
 }

@@ -43,6 +43,7 @@ func (a *app) declaredByOthers(ctx context.Context, paths []string) func(variabl
 // inputs reads the values that the flags name, for these manifests.
 func (a *app) inputs(ctx context.Context, f valueFlags, paths ...string) project.Values {
 	in := project.Values{Inputs: manifests.Inputs{Vars: convertGiven(f.Var), Facts: convertGiven(f.Fact), Host: a.host, Elsewhere: a.declaredByOthers(ctx, paths)}}
+	a.addVariableSecrets(f.Var)
 	in.AnsibleFact = func(name string) any { return facts.ForAnsible(ctx, name) }
 	in.AnsibleManaged = operator.FindManaged
 	in.Inventory = sync.OnceValue(operator.FleetInventory)

@@ -50,9 +50,9 @@ func (a *app) findEnvironSecrets(send func([]string)) {
 	a.environSecrets.Add(redact.ListEnvironSecrets(os.Environ())...)
 }
 
-// redactFor hides the values of variables such as NPM_TOKEN in a command's result, unless the format is for programs.
-func (a *app) redactFor(format string, pointer any) {
-	if format != "json" {
-		a.environSecrets.RedactData(pointer)
+// addVariableSecrets adds the values of --var whose names look secret, such as api_token.
+func (a *app) addVariableSecrets(given []assignment) {
+	for _, v := range given {
+		a.environSecrets.Add(redact.ListEnvironSecrets([]string{v.Key + "=" + v.Text})...)
 	}
 }

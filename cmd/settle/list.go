@@ -39,10 +39,10 @@ func (c *listCommand) run(a *app) []exit.Ending {
 		rows[i] = publish.Listed{ID: r.ID(), Alias: r.Alias, Description: l.Redactor.Redact(r.Description), Tags: append([]string{}, r.Tags...), File: r.File, Line: r.Line}
 		rows[i].Instances, rows[i].OnRequest = r.Instances, r.OnRequest
 	}
+	a.environSecrets.RedactData(&rows)
 	if c.Output == "json" {
 		a.print(render.Document(map[string][]publish.Listed{"resources": rows}))
 	} else {
-		a.redactFor(c.Output, &rows)
 		a.print(publish.ListText(rows))
 	}
 	return []exit.Ending{{Report: &l.Report}}

@@ -108,8 +108,9 @@ func (a *app) loadAlone(path string, o project.LoadOptions, f valueFlags) *scope
 // standard error and as annotations of the pipeline.
 func (a *app) printProblems(l *scope.Project) {
 	p := publish.NewPipeline("auto", a.err) // first: it keeps the CI system from reading the problems as commands
-	publish.PrintProblems(a.err, &l.Report, a.Quiet)
-	p.Annotate([]model.Report{l.Report})
+	shown := a.environSecrets.RedactReport(l.Report)
+	publish.PrintProblems(a.err, &shown, a.Quiet)
+	p.Annotate([]model.Report{shown})
 }
 
 // reportRefusal prints why a manifest was refused, in the format that was asked for.
@@ -118,7 +119,7 @@ func (a *app) reportRefusal(l *scope.Project, format string) exit.Ending {
 	e.Finish()
 	a.printProblems(l)
 	if format == "json" {
-		a.print(render.JSON([]model.Report{l.Report}, render.Options{}))
+		a.print(render.JSON([]model.Report{a.environSecrets.RedactReport(l.Report)}, render.Options{}))
 	}
 	return e
 }

@@ -41,7 +41,9 @@ func (c *renderCommand) run(a *app) []exit.Ending {
 	if l.Refused != nil {
 		return []exit.Ending{a.reportRefusal(l, c.Output)}
 	}
-	text, problems, warnings := project.Render(l.Source)
+	source := l.Source
+	source.Redacted = a.environSecrets.List()
+	text, problems, warnings := project.Render(source)
 	if len(problems) > 0 { // an included file has changed, or the budget is exhausted only now
 		l.Report.Problems = problems
 		l.Refuse(exit.Refuse(exit.Invalid, "%s: %s", l.Source.Path, model.CountNoun(len(problems), "problem")))

@@ -58,7 +58,7 @@ func (c *statusCommand) run(a *app) []exit.Ending {
 		return []exit.Ending{end}
 	}
 	examine.CompareCommits(context.Background(), site.Hosts, filepath.Dir(path))
-	a.redactFor(c.Output, &site)
+	a.environSecrets.RedactData(&site)
 	switch c.Output {
 	case "json":
 		a.print(escape.Invisible(render.Document(site)))

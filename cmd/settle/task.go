@@ -165,7 +165,7 @@ func (c *taskCommand) list(a *app, path string) []exit.Ending {
 	for _, r := range listTasks(l.Whole) {
 		rows = append(rows, []string{r.Name, l.Redactor.Redact(r.Description)})
 	}
-	a.redactFor("text", &rows)
+	a.environSecrets.RedactData(&rows)
 	for _, row := range rows { // after redaction, because a secret may have several lines
 		row[1] = escape.FirstLine(row[1])
 	}

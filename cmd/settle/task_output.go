@@ -8,9 +8,11 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/report/joblog"
 	"github.com/settle-cm/settle/cmd/internal/report/publish"
+	"github.com/settle-cm/settle/cmd/internal/report/terminal"
 	"github.com/settle-cm/settle/cmd/internal/run/scope"
 	"github.com/settle-cm/settle/cmd/internal/run/task"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/providers/proc"
 )
 
 // directTaskOutput reserves standard output for the named commands of settle task, and sends the report to standard error.
@@ -23,29 +25,47 @@ func (a *app) directTaskOutput(o *publish.Options, call *task.Call) {
 		Console: a.err, Stdout: a.out, IsOneFile: isSameFile(os.Stdout, os.Stderr), IsNamed: call.IsNamed,
 		IsRaw: call.IsRaw, InCI: o.JobLog.InCI, Quiet: a.Quiet, StripColors: o.StripColors, Secrets: a.environSecrets,
 	}
-	isData, isFile := false, false
-	if info, err := os.Stdout.Stat(); err == nil && !p.IsOneFile {
-		isData, isFile = info.Mode()&os.ModeCharDevice == 0, info.Mode().IsRegular()
-	}
-	if isData {
-		isJob := p.InCI || publish.IsCI("auto") // with --ci none, the pipe may still be a runner's
-		p.Alterations = &joblog.AlterationReporter{Console: a.err, MayBeLog: isJob && !isFile, IsFile: isFile}
-	}
-	if p.InCI && !isFile {
+	p.Target, p.HasUndoCommand = classifyStdout(p.InCI), call.HasUndoCommand
+	if p.Target == joblog.Redirected {
+		call.FindLoss = p.FindLoss
+	} else if p.InCI {
 		p.Escaper = &joblog.CommandEscaper{}
 	}
 	a.taskOutput, o.Task, o.IsSummedUp = p, p, call.IsSummedUp
-	call.HasDamagedOutput = func() bool { return p.Alterations.Err() != nil }
 	o.Out, o.Color, o.Columns = a.err.Stream, a.err.Color, a.err.Columns
 }
 
-// findDamagedOutput returns the failure of a task whose binary output settle has altered, or nil. It is the failure of the
-// call and not of the command, so that the next call does not repeat a deployment.
-func (a *app) findDamagedOutput() *exit.Refusal {
-	if a.taskOutput == nil || a.taskOutput.Alterations.Err() == nil {
-		return nil
+// classifyStdout returns whether standard output is a log or redirected. A runner gives a step two pipes, and a
+// pipeline inside the step replaces only the first. With --ci none, inCI is false, but the pipe may still be a runner's.
+func classifyStdout(inCI bool) joblog.Target {
+	stdout, _ := os.Stdout.Stat() // SameFile is false for nil
+	null, _ := os.Stat(os.DevNull)
+	if terminal.IsTerminal(os.Stdout) || os.SameFile(stdout, null) || isSameFile(os.Stdout, os.Stderr) {
+		return joblog.ToPerson
 	}
-	return &exit.Refusal{Code: exit.Failed, Err: a.taskOutput.Alterations.Err()}
+	isJob, hasPipes := inCI || publish.IsCI("auto"), isPipe(os.Stdout) && isPipe(os.Stderr)
+	if isJob && hasPipes && !proc.HasOwnStdout() {
+		return joblog.ToRunner
+	}
+	return joblog.Redirected
+}
+
+// isPipe reports whether f is a pipe, or a socket, which Node.js uses in its place.
+func isPipe(f *os.File) bool {
+	info, err := f.Stat()
+	return err == nil && info.Mode()&(os.ModeNamedPipe|os.ModeSocket) != 0
+}
+
+// findLostOutput returns the failure of a task whose redirected output has not arrived whole, or nil. call may be nil.
+func (a *app) findLostOutput(call *task.Call) *exit.Refusal {
+	switch err := call.OutputErr(); {
+	case err == nil:
+		return nil
+	case a.out.Err() != nil:
+		return &exit.Refusal{Code: exit.Unwritten, Err: err}
+	default:
+		return &exit.Refusal{Code: exit.Failed, Err: err}
+	}
 }
 
 // isAboutUnselected reports whether w is a warning of the loader about a resource that the task has not selected.

@@ -30,6 +30,7 @@ func endRecords(run string, r *model.Resource, o *model.Result, absent []string,
 		record.End = model.EndFailed
 	}
 	record.Absent, record.Stamps, record.IsStillDue = absent, stamps, o.IsStillDue
+	record.IsOutputLost = o.IsOutputLost
 	records := []model.Record{record}
 	if o.Owes {
 		for _, subscriber := range r.Subscribers {

@@ -29,8 +29,7 @@ func listRelatives(tag string) (found []relative) {
 
 // readTags returns the words in SETTLE_RUN_ID of a process. The system hides the environment of some processes.
 func readTags(pid int) []string {
-	block, _ := unix.SysctlRaw("kern.procargs2", pid) // the arguments and the environment
-	for entry := range bytes.SplitSeq(block, []byte{0}) {
+	for entry := range bytes.SplitSeq(readEnvironBlock(pid), []byte{0}) {
 		if words, ok := bytes.CutPrefix(entry, []byte("SETTLE_RUN_ID=")); ok {
 			return strings.Fields(string(words))
 		}

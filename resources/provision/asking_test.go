@@ -182,7 +182,10 @@ func TestNothingOfTheInputShows(t *testing.T) {
 	for _, properties := range []string{ed25519, ed25519 + "\ntimeout: 5s"} {
 		o := s.apply(properties)
 		s.want(o, model.Failed, "helper ./helper for "+identity+": exited 1; its standard error ends with …")
-		for what, text := range map[string]string{"reason": o.Reason, "output": o.Output, "streamed": strings.Join(s.heard, "\n")} {
+		if len(s.heard) > 0 {
+			t.Errorf("standard error is streamed: %q", s.heard)
+		}
+		for what, text := range map[string]string{"reason": o.Reason, "output": o.Output} {
 			if strings.Contains(text, "toomanysecrets") || strings.Contains(text, "s3cret") {
 				t.Errorf("%s shows a secret: %s", what, text)
 			}

@@ -67,6 +67,7 @@ func (s *server) serve(ctx context.Context, on model.Controller, data []byte) (e
 		r.Secrets = slices.Concat(a.secrets, listRepeated(on.Secrets, a.reply))
 	} else {
 		r.Error = a.mask.Redact(err.Error())
+		s.showStderr(on, a)
 	}
 	var brief interface{ Brief() string }
 	if errors.As(err, &brief) && brief.Brief() != err.Error() {
@@ -77,6 +78,16 @@ func (s *server) serve(ctx context.Context, on model.Controller, data []byte) (e
 	}
 	encoded, _ = json.Marshal(r) // cannot fail for strings and finite numbers
 	return encoded, withheld
+}
+
+// showStderr passes the standard error of a failed helper to the controller's log.
+func (s *server) showStderr(on model.Controller, a *answer) {
+	if s.sensitive || on.Output == nil {
+		return
+	}
+	for line := range strings.Lines(a.exit.Output) {
+		on.Output([]byte(strings.TrimRight(line, "\r\n")))
+	}
 }
 
 // answerHost checks a request, runs the helper, and signs the token. It stores the results in a.
@@ -93,11 +104,7 @@ func (s *server) answerHost(ctx context.Context, on model.Controller, data []byt
 		return err
 	}
 	a.mask, _ = secret.New(slices.Concat(a.secrets, on.Secrets)) // a short secret cannot be redacted
-	var stage model.Stage
-	if !s.sensitive {
-		stage.Output = on.Output
-	}
-	if err := s.runHelper(ctx, stage, a); err != nil {
+	if err := s.runHelper(ctx, model.Stage{}, a); err != nil {
 		return s.hideReply(err)
 	}
 	if a.reply.Defer || a.reply.Shutdown {

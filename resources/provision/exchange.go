@@ -126,10 +126,11 @@ func (s *server) ask(ctx context.Context, stage model.Stage, keep bool) (*answer
 	return a, err
 }
 
-// runHelper runs the helper on this machine, and stores its parsed reply in a.
+// runHelper runs the helper on this machine, and stores its parsed reply in a. Its standard error may have a secret,
+// such as the trace of a shell, so the callers show it only after a failure.
 func (s *server) runHelper(ctx context.Context, stage model.Stage, a *answer) (err error) {
 	cmd := s.process(s.helper, helperTimeout)
-	cmd.Stdin, cmd.Output, cmd.Started = a.input, stage.Output, stage.Started
+	cmd.Stdin, cmd.Started = a.input, stage.Started
 	cmd.Redact = both(cmd.Redact, a.mask)
 	start := s.w.Now()
 	a.tried = true

@@ -77,9 +77,8 @@ func TestSecretsOfTheManifestAndOfTheTokenAreBothRedacted(t *testing.T) {
 	s.script("cat >/dev/null; echo hunter2 toomanysecrets >&2; exit 1")
 	redactor, _ := secret.New([]string{"hunter2"})
 	server, _ := s.loadSpecs("features: [jwt]\njwt_verify: issuer.public\njwt: provisioning.jwt", resources.World{Redact: redactor.Stream})
-	var streamed string
-	if _, err := server.Run(t.Context(), model.Stage{Output: func(line []byte) { streamed += string(line) }}); err == nil || streamed != "*** ***" {
-		t.Errorf("output %q, error %v", streamed, err)
+	if effect, err := server.Run(t.Context(), model.Stage{}); err == nil || effect.Output != "*** ***\n" {
+		t.Errorf("output %q, error %v", effect.Output, err)
 	}
 }
 

@@ -7,11 +7,16 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// idFields are the fields with ids of resources. Ids are not redacted, because references depend on them.
-var idFields = []string{"ID", "Alias", "Edges", "Failed", "Owed", "Cleanups", "Repaired"}
+// idFields are the fields with ids and tags of resources. These are not redacted, because programs pass them back.
+var idFields = []string{"ID", "Alias", "Edges", "Failed", "Owed", "Cleanups", "Repaired", "By", "Worse", "NotAsked", "Tags", "Instances"}
+
+// hasIDs reports whether a field has only ids or tags.
+func hasIDs(field reflect.StructField) bool {
+	return slices.Contains(idFields, field.Name) || field.Name == "Resources" && field.Type == reflect.TypeFor[[]string]()
+}
 
 // RedactData redacts, in place, the reports and all other exported strings that can be reached from pointer. A command
-// calls it before it formats its result for people, so that a new field or page needs no code for secrets. Redacting
+// calls it before it formats its result, so that a new field or page needs no code for secrets. Redacting
 // the formatted text instead would miss a secret that the format has wrapped or shortened.
 func (s *Set) RedactData(pointer any) {
 	if s.current() != nil {
@@ -38,7 +43,7 @@ func (s *Set) redactValue(v reflect.Value) {
 		}
 	case reflect.Struct:
 		for i := range v.NumField() {
-			if !slices.Contains(idFields, v.Type().Field(i).Name) {
+			if !hasIDs(v.Type().Field(i)) {
 				s.redactValue(v.Field(i))
 			}
 		}

@@ -7,8 +7,25 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// maskCommand is the GitHub Actions workflow command that marks the rest of its line as a secret.
-const maskCommand = "::add-mask::"
+// maskCommand matches the GitHub Actions workflow command that marks the rest of its line as a secret. The runner accepts
+// two forms, in any case, and ignores properties after the name.
+var maskCommand = model.Pattern(`(?i)::add-mask(?: [^\r\n]*?)??::|##\[add-mask(?: [^\]\r\n]*)?\]`)
+
+// hasMaskName reports whether text has add-mask in any case. It is much faster than maskCommand.
+func hasMaskName(text []byte) bool {
+	const name, before = "add-mask", len("add")
+	for len(text) >= len(name) {
+		at := bytes.IndexByte(text[before:], '-')
+		if at < 0 || at+len(name) > len(text) {
+			break
+		}
+		if bytes.EqualFold(text[at:at+len(name)], []byte(name)) {
+			return true
+		}
+		text = text[at+1:]
+	}
+	return false
+}
 
 // maxLine is how many bytes of an incomplete line are buffered to check it for maskCommand.
 const maxLine = 64 << 10
@@ -50,21 +67,23 @@ func (s *Set) CollectMasks(declared model.Redactor) model.Redactor {
 // findMasks returns the values of the ::add-mask:: lines in text, both decoded and as written. text must consist of whole
 // lines.
 func findMasks(text []byte) (values []string) {
-	if !bytes.Contains(text, []byte(maskCommand)) {
+	if !hasMaskName(text) {
 		return nil
 	}
 	text = escapeSequence().ReplaceAll(text, nil)
 	for {
-		before, rest, found := bytes.Cut(text, []byte(maskCommand))
-		if !found {
+		at := maskCommand().FindIndex(text)
+		if at == nil {
 			return values
 		}
+		before, rest := text[:at[0]], text[at[1]:]
+		isBracketed := text[at[0]] == '#' // the runner accepts this form anywhere in a line
 		end := bytes.IndexAny(rest, "\r\n")
 		if end < 0 {
 			end = len(rest)
 		}
 		value := string(bytes.TrimSpace(rest[:end]))
-		if value != "" && isMask(before[bytes.LastIndexAny(before, "\r\n")+1:], value) {
+		if value != "" && (isBracketed || isMask(before[bytes.LastIndexAny(before, "\r\n")+1:], value)) {
 			values = append(values, decodeMask(value), value)
 		}
 		text = rest[end:]
@@ -103,8 +122,10 @@ func (b *lineBuffer) take(chunk []byte, end bool) (lines, text []byte) {
 	}
 	b.rest = append(b.rest[:0], chunk[complete:]...)
 	shown := len(chunk)
-	if at := bytes.Index(b.rest, []byte(maskCommand)); at >= 0 {
-		shown = complete + at + len(maskCommand)
+	if hasMaskName(b.rest) {
+		if at := maskCommand().FindIndex(b.rest); at != nil {
+			shown = complete + at[1]
+		}
 	}
 	if at := bytes.Index(b.rest, []byte(AzurePrefix)); at >= 0 && b.holdsAzure {
 		shown = min(shown, complete+at+len(AzurePrefix))

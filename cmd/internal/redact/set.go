@@ -2,14 +2,15 @@
 //
 //   - Masks are values that a command declares while it runs, by printing ::add-mask::VALUE. They are hidden everywhere.
 //     See [Set.CollectMasks]. This set also has the secret fields of declared JSON secrets; see [Set.AddFields].
-//   - Environment variables with a name such as NPM_TOKEN are probably secrets. Since that is a guess, they are hidden only
-//     in human-readable output, the files of --report and the history, and not in the JSON on standard output. See [ListEnvironSecrets].
+//   - Environment variables with a name such as NPM_TOKEN are probably secrets. They are hidden in every output, but
+//     GitHub gets no masks for them. See [ListEnvironSecrets].
 //
 // cmd/settle creates both sets, and the packages run and report/publish use them. Declared secrets have a separate redactor
 // in project.Loaded, because they also decide what the state may store. The sets here only rewrite strings.
 package redact
 
 import (
+	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -44,6 +45,13 @@ func (s *Set) Add(values ...string) {
 	if added := s.insert(values); len(added) > 0 && s.OnAdd != nil {
 		s.OnAdd(added)
 	}
+}
+
+// List returns the values of the set, sorted.
+func (s *Set) List() []string {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return slices.Sorted(maps.Keys(s.values))
 }
 
 // insert adds values without calling OnAdd, and returns the new ones.

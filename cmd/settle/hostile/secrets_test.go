@@ -60,10 +60,7 @@ func TestEachFormatOfEachCommandHidesSecrets(t *testing.T) {
 			for _, match := range formats {
 				out := runLeaking(t, c.before, c.command+" -o "+match[1])
 				hasMarker = hasMarker || strings.Contains(out, "marker")
-				secrets := []string{"dec1ared", "ma5ked", "f1e1d"}
-				if isData := slices.Contains([]string{"json", "jsonl", "yaml"}, match[1]); !isData {
-					secrets = append(secrets, "t0ken")
-				}
+				secrets := []string{"dec1ared", "ma5ked", "f1e1d", "t0ken"}
 				for line := range strings.Lines(out) {
 					if slices.ContainsFunc(secrets, func(s string) bool { return strings.Contains(line, s) }) {
 						t.Errorf("%s shows a secret: %s", match[1], line)
@@ -74,9 +71,6 @@ func TestEachFormatOfEachCommandHidesSecrets(t *testing.T) {
 				t.Errorf("the formats are %q; one has the marker: %v", formats, hasMarker)
 			}
 		})
-	}
-	if out := runLeaking(t, "", "apply -o json"); !strings.Contains(out, "***:t0ken") {
-		t.Errorf("the JSON lacks the undeclared part of the token:\n%s", out)
 	}
 }
 

@@ -61,13 +61,15 @@ func TestNoteBeforeAPromptWithoutATerminal(t *testing.T) {
 
 func TestRedirectedOutputOfAnInteractiveTask(t *testing.T) {
 	d := startDesk(t, `
-- text: {command: 'echo "a $WORD"', interactive: true, environment: {WORD: "${var.word}"}}
+- text: {command: 'echo "a $WORD"', interactive: true, environment: {WORD: "${var.word}"}, inputs: settle.yaml}
 - binary: {command: 'printf "\0%s" "$WORD"', interactive: true, unchanged: true, environment: {WORD: "${var.word}"}}`)
 	d.runs("settle task -q text >got")
-	d.sees("note: exec#text: settle has altered its standard output", "exit=0")
+	d.sees("settle: exec#text: it has run, but settle has hidden a secret", "exit=1")
 	d.has("got", "a ***\n")
+	d.runs("settle task -q text >got")
+	d.sees("settle: exec#text: it is not due", "exit=1")
 	d.runs("settle task binary >got")
-	d.sees("settle: exec#binary: its binary output is corrupt", "exit=1")
+	d.sees("settle: exec#binary: it has run, but", "exit=1")
 	d.runs("settle task --raw binary >got")
 	d.sees("exit=0")
 	d.has("got", "\x00correct-horse")

@@ -3,38 +3,19 @@ package joblog
 import (
 	"bytes"
 	"cmp"
+	"errors"
 	"fmt"
 	"hash/crc32"
-	"slices"
-	"strings"
 	"sync"
 
 	"github.com/settle-cm/settle/cmd/internal/report/escape"
-	"github.com/settle-cm/settle/cmd/internal/report/terminal"
 )
 
-// AlterationReporter reports each change that settle makes to a task's standard output, if that is a file or a pipe of its
-// own. Altered text may be a log, so it gets a note. Altered binary output is useless, so it fails the call. It is safe for
-// concurrent use.
-type AlterationReporter struct {
-	Console *terminal.Console
-	// MayBeLog is set for a pipe in CI, which settle cannot tell from the runner's pipe. Binary output then gets only the
-	// note, because a deployment must not fail over a NUL in its log.
-	MayBeLog bool
-	IsFile   bool // standard output is a regular file
-	// MayTurnOffCI is set for a runner that loses nothing under --ci none. GitHub would lose its masks.
-	MayTurnOffCI bool
-
-	mu              sync.Mutex
-	reported        []topic // those that have a note or an error
-	hasNotedCommand bool    // see HasNotedCommand
-	err             error   // about the first command whose binary output was altered
-}
-
-// topic is what a note is about: settle's changes to the output of a command, or the output of its failed attempts.
-type topic struct {
-	id      string
-	isRetry bool
+// alterations has what a Passthrough has reported about its changes to standard output. It is safe for concurrent use.
+type alterations struct {
+	mu    sync.Mutex
+	noted map[string]bool // the printed notes
+	err   error           // about the first command whose redirected output has not arrived whole
 }
 
 // sniffBytes is how much of the start of an output is searched for a NUL, which marks it as binary.
@@ -44,7 +25,8 @@ const sniffBytes = 8000
 type comparison struct {
 	original, redacted checksum
 	isBinary           bool
-	isEscaped          bool
+	isEscaped          bool // CommandEscaper has disabled a command of GitHub or GitLab
+	isWithheld         bool // by sensitive or logoutput: false
 	hasPrefix          bool
 	followsOutput      bool // an earlier attempt has written to standard output too
 }
@@ -78,101 +60,79 @@ func (c *comparison) follow(previous *comparison) {
 	c.followsOutput, c.isBinary = previous.followsOutput || previous.original.size > 0, previous.isBinary
 }
 
-// alteration is one kind of change to an output, in the words of the note and of the error.
-type alteration struct{ purpose, cause string }
+// describeLoss returns why the output is no use as data, or "". Mixed text does not count, because it is usually a log.
+func (c *comparison) describeLoss() string {
+	const advice = "; for a log, add 2>&1; for the exact bytes, secrets included, use --raw"
+	switch {
+	case c.isWithheld && c.original.size > 0:
+		return "it has run, but sensitive or logoutput: false withholds its redirected output" + advice
+	case c.original != c.redacted:
+		return "it has run, but settle has hidden a secret in its redirected output" + advice
+	case c.isBinary && c.followsOutput:
+		return "its binary output is corrupt, because it also has what a failed attempt wrote" + retryAdvice
+	case c.isBinary && c.hasPrefix:
+		return "its binary output is corrupt, because settle marked its lines in a parallel run; use --parallel 1"
+	}
+	return ""
+}
 
-// listAlterations returns how settle has changed the output. A prefix in piped text does not count, because the reader is
-// usually a pager or a log.
-func (r *AlterationReporter) listAlterations(c *comparison) (all []alteration) {
-	if c.original != c.redacted {
-		all = append(all, alteration{"to hide a secret", "replaced a secret in it"})
+const retryAdvice = "; a command with tries should write to a file itself"
+
+// listNotes returns a note for each change to the output. isData is false for a log, which may mix several outputs.
+func (c *comparison) listNotes(isData bool) (notes []string) {
+	if c.original != c.redacted && !c.isWithheld {
+		notes = append(notes, "settle has hidden a secret in its standard output")
 	}
 	if c.isEscaped {
-		all = append(all, alteration{"to disable a command of the CI runner", "disabled a command of the CI runner in it"})
+		notes = append(notes, "settle has disabled a command of the CI runner in its standard output")
 	}
-	if c.hasPrefix && (c.isBinary || r.IsFile) {
-		all = append(all, alteration{"to mark its lines in a parallel run", "marked its lines in a parallel run"})
+	if c.followsOutput && isData {
+		notes = append(notes, "its standard output also has what a failed attempt wrote"+retryAdvice)
 	}
-	return all
+	if c.hasPrefix && isData {
+		notes = append(notes, "settle has marked the lines of its standard output in a parallel run")
+	}
+	return notes
 }
 
-// advise returns how to get the output of command id unaltered. It names --force, because the command may be up to date now.
-func (r *AlterationReporter) advise(id string, c *comparison) string {
-	advice := "for the exact bytes, secrets included, "
-	if r.MayBeLog {
-		advice += "redirect the output to a file, and "
-	}
-	advice += "repeat the call for only " + escape.Text(strings.TrimPrefix(id, "exec#")) + ", with --raw --force"
-	if c.isEscaped && r.MayTurnOffCI {
-		advice += "; to allow the runner's commands, use --ci none"
-	}
-	return advice
-}
-
-// check prints a note, also under -q, or records an error, if the finished output of command id was altered. It does so
-// once for each command. r may be nil.
-func (r *AlterationReporter) check(id string, c *comparison) {
-	if r == nil {
+// check records an error if the finished attempt a has lost redirected output. It prints a note about any other change,
+// also under -q. The output of a command with an undo command counts as a log, because such a command is no dump.
+func (p *Passthrough) check(a *shownAttempt) {
+	if p.Target == ToPerson {
 		return
 	}
-	var purposes, causes []string
-	for _, a := range r.listAlterations(c) {
-		purposes, causes = append(purposes, a.purpose), append(causes, a.cause)
-	}
-	if len(purposes) == 0 {
-		return
-	}
-	message := "settle has altered its standard output " + strings.Join(purposes, " and ")
-	if c.isBinary {
-		message = "its binary output is corrupt, because settle " + strings.Join(causes, " and ")
-	}
-	r.report(topic{id: id}, message+"; "+r.advise(id, c), c)
-}
-
-// checkRetry reports that a failed attempt has written to standard output before the finished attempt c, unless that stream
-// may be a CI log. r may be nil.
-func (r *AlterationReporter) checkRetry(id string, c *comparison) {
-	if r == nil || r.MayBeLog || !c.followsOutput {
-		return
-	}
-	message := "its standard output also has what a failed attempt wrote"
-	if c.isBinary {
-		message = "its binary output is corrupt, because it also has what a failed attempt wrote"
-	}
-	r.report(topic{id: id, isRetry: true}, message+"; a command with tries should write to a file itself", c)
-}
-
-// report records an error for binary output, and otherwise prints the first note about a topic.
-func (r *AlterationReporter) report(t topic, message string, c *comparison) {
+	r := &p.alterations
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	isFirst := !slices.Contains(r.reported, t)
-	r.reported = append(r.reported, t)
-	switch {
-	case c.isBinary && !r.MayBeLog:
-		r.err = cmp.Or(r.err, fmt.Errorf("%s: %s", t.id, message))
-	case isFirst:
-		r.Console.PrintText("note: " + escape.Text(t.id) + ": " + message)
-		r.hasNotedCommand = r.hasNotedCommand || c.isEscaped
+	isData := p.Target == Redirected && !p.HasUndoCommand(a.id)
+	if loss := a.comparison.describeLoss(); isData && loss != "" {
+		r.err = cmp.Or(r.err, fmt.Errorf("%s: %s", a.id, loss))
+		return
+	}
+	if r.noted == nil {
+		r.noted = map[string]bool{}
+	}
+	for _, note := range a.comparison.listNotes(isData) {
+		if note = "note: " + escape.Text(a.id) + ": " + note; !r.noted[note] {
+			r.noted[note] = true
+			p.Console.PrintText(note)
+		}
 	}
 }
 
-// HasNotedCommand reports whether a note has said that settle disabled a command of the CI runner. r may be nil.
-func (r *AlterationReporter) HasNotedCommand() bool {
-	if r == nil {
-		return false
-	}
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	return r.hasNotedCommand
-}
-
-// Err returns an error if binary output was altered. r may be nil.
-func (r *AlterationReporter) Err() error {
-	if r == nil {
+// FindLoss returns why the redirected output so far has not arrived whole, or nil.
+func (p *Passthrough) FindLoss() error {
+	if p.Target != Redirected {
 		return nil
 	}
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	return r.err
+	p.alterations.mu.Lock()
+	err := p.alterations.err
+	p.alterations.mu.Unlock()
+	switch {
+	case err != nil, p.Stdout.IsWritable():
+		return err
+	case p.Stdout.Err() != nil:
+		return errors.New("the redirected output is incomplete")
+	}
+	return errors.New("the redirected output is incomplete, because its reader has ended")
 }

@@ -10,6 +10,16 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
+// Target is the kind of a task's standard output. It decides how a change to that output is reported.
+type Target int
+
+// The targets. The first two are logs.
+const (
+	ToPerson   Target = iota // a terminal, the null device, or the same file as standard error: no message
+	ToRunner                 // a CI runner's own pipe: a note
+	Redirected               // any other file or pipe, which may get data: the call fails
+)
+
 // Passthrough shows the output of commands as make does: at once, and unchanged except for secrets. A named command's
 // standard output goes to Stdout, and everything else to Console. Once two commands write to the same place at the same time,
 // both get a prefix on each line until they end. It is safe for concurrent use.
@@ -19,10 +29,12 @@ type Passthrough struct {
 	IsOneFile bool                 // Console and Stdout are the same terminal, file or pipe
 	IsNamed   func(id string) bool // reports whether a command is named, or a member of a named group
 
-	IsRaw       bool                // --raw: Stdout gets the exact bytes
-	InCI        bool                // the job log shows everything but the standard output of the named commands
-	Alterations *AlterationReporter // nil unless Stdout is a file or a pipe of its own
-	Escaper     *CommandEscaper     // nil unless a CI runner may read Stdout
+	Target         Target // of Stdout
+	HasUndoCommand func(id string) bool
+
+	IsRaw   bool            // --raw: Stdout gets the exact bytes
+	InCI    bool            // the job log shows everything but the standard output of the named commands
+	Escaper *CommandEscaper // nil unless Stdout is the log of a CI job
 
 	Quiet       bool        // announce nothing, and show only the output of the named commands
 	StripColors bool        // remove the colours from lines with a prefix
@@ -31,6 +43,8 @@ type Passthrough struct {
 	mu      sync.Mutex
 	running map[string]*shownAttempt // by id
 	printed map[string]bool          // ids of the finished commands whose last attempt has printed something
+
+	alterations alterations
 
 	stdoutMu        sync.Mutex // separate from mu, because a pager may block Stdout while other commands start
 	isStdoutMidLine bool
@@ -68,27 +82,19 @@ func (p *Passthrough) Start(id string, start model.CommandStart, mustFinish bool
 	isNamed, showsAll := p.IsNamed(id), !p.Quiet && !p.InCI
 	isShown := start.Output != model.OutputNever && (isNamed || showsAll)
 	a := &shownAttempt{id: id, number: 1}
-	a.console.isUsed, a.stdout.isUsed = isShown || showsAll, isShown && isNamed
+	a.comparison.isWithheld = !isShown && !p.IsRaw
+	a.console.isUsed, a.stdout.isUsed = isShown || showsAll, isNamed && !a.comparison.isWithheld
 	p.register(a)
 	if showsAll {
 		p.announce(a)
 	}
-	if !isShown {
-		p.noteHiddenRaw(a, isNamed)
-		return nil
-	}
-	if isNamed {
+	if a.stdout.isUsed || isNamed && p.Target == Redirected {
 		start.ConnectStdout(p.newStdoutStream(a, mustFinish))
 	}
-	return p.newWriter(a, &a.console, p.Console.LinePrefix(id), p.newConsoleEmitter(p.Console.Stream)).write
-}
-
-// noteHiddenRaw says, also under -q, why --raw passes on nothing for a command whose output is hidden.
-func (p *Passthrough) noteHiddenRaw(a *shownAttempt, isNamed bool) {
-	if p.IsRaw && isNamed && a.number == 1 {
-		p.Console.PrintText("note: " + escape.Text(a.id) + ": --raw passes on none of its output, " +
-			"because it has sensitive: true or logoutput: false")
+	if !isShown {
+		return nil
 	}
+	return p.newWriter(a, &a.console, p.Console.LinePrefix(id), p.newConsoleEmitter(p.Console.Stream)).write
 }
 
 // register numbers a, and records which running commands it overlaps.

@@ -22,7 +22,7 @@ type writer struct {
 	filters    []func(chunk []byte, end bool) []byte
 	split      func(chunk []byte, end bool) // appends to lines
 	lines      []byte
-	comparison *comparison // nil unless the stream goes to Passthrough.Alterations
+	comparison *comparison // nil unless Passthrough.check needs it
 }
 
 func (p *Passthrough) newWriter(a *shownAttempt, u *usage, prefix string, emit emitter) *writer {
@@ -67,37 +67,24 @@ func (w *writer) write(text []byte, end bool) {
 
 // newStdoutStream returns the receiver for the standard output of a named command. mustFinish is as in Start.
 func (p *Passthrough) newStdoutStream(a *shownAttempt, mustFinish bool) model.StdoutStream {
-	wantsMore := func() bool { return mustFinish || p.hasStdoutReader() }
 	c := &a.comparison
-	if p.IsRaw {
-		return model.StdoutStream{
-			Write: func(_ []byte, end bool) bool {
-				if end {
-					p.Alterations.checkRetry(a.id, c)
-				}
-				return wantsMore()
-			},
-			Original: func(chunk []byte) {
-				if len(chunk) > 0 {
-					c.addOriginal(chunk)
-					a.hasPrinted.Store(true)
-					p.writeRaw(chunk)
-				}
-			},
-		}
-	}
-	stream := model.StdoutStream{HasStderr: p.IsOneFile}
-	w := p.newStdoutWriter(a, c)
-	if p.Alterations != nil {
-		w.comparison, stream.Original = c, c.addOriginal
+	stream, write := model.StdoutStream{Original: c.addOriginal}, func([]byte, bool) {}
+	switch {
+	case c.isWithheld:
+	case p.IsRaw:
+		stream.Original = func(chunk []byte) { p.writeRaw(a, chunk) }
+	case p.Target == ToPerson:
+		stream, write = model.StdoutStream{HasStderr: p.IsOneFile}, p.newStdoutWriter(a, c).write
+	default:
+		w := p.newStdoutWriter(a, c)
+		w.comparison, write = c, w.write
 	}
 	stream.Write = func(chunk []byte, end bool) bool {
-		w.write(chunk, end)
+		write(chunk, end)
 		if end {
-			p.Alterations.check(a.id, c)
-			p.Alterations.checkRetry(a.id, c)
+			p.check(a)
 		}
-		return wantsMore()
+		return mustFinish || p.hasStdoutReader()
 	}
 	return stream
 }
@@ -114,7 +101,9 @@ func (p *Passthrough) newStdoutWriter(a *shownAttempt, c *comparison) *writer {
 		if p.Escaper != nil { // after the prefix is added, which drops colours and so may join the halves of a command
 			size := len(text)
 			text = p.Escaper.filter(text)
-			c.isEscaped = c.isEscaped || len(text) != size
+			if len(text) != size && p.Escaper.Logging == nil { // LoggingCommands has a note of its own
+				c.isEscaped = true
+			}
 		}
 		emit(text, hasPrefix)
 		if p.Escaper != nil && !hasPrefix { // Stdout may be data, so it keeps its colours, and Console gets a copy
@@ -150,7 +139,13 @@ func (p *Passthrough) newConsoleEmitter(to *terminal.Stream) emitter {
 }
 
 // writeRaw writes to Stdout for --raw.
-func (p *Passthrough) writeRaw(chunk []byte) {
+func (p *Passthrough) writeRaw(a *shownAttempt, chunk []byte) {
+	if len(chunk) == 0 {
+		return
+	}
+	a.comparison.addOriginal(chunk)
+	a.comparison.redacted = a.comparison.original
+	a.hasPrinted.Store(true)
 	if p.IsOneFile {
 		p.Console.PrintRaw(p.Stdout, chunk)
 	} else {
@@ -158,17 +153,17 @@ func (p *Passthrough) writeRaw(chunk []byte) {
 	}
 }
 
-// ConnectInteractive connects the redirected standard output of a named command that has the terminal.
-// It returns the writer for the redacted output, and a function to call when the command has ended.
+// ConnectInteractive connects the standard output of a named command that has the terminal, if that output goes
+// elsewhere. It returns the writer for the redacted output, and a function to call when the command has ended.
 func (p *Passthrough) ConnectInteractive(id string, cmd *model.Command) (stdout io.Writer, finish func()) {
+	a := &shownAttempt{id: id, number: 1}
+	p.register(a)
+	cmd.Stdout, stdout = &model.StdoutStream{Original: a.comparison.addOriginal}, p.Stdout
 	switch {
 	case p.IsRaw:
-		cmd.Stdout = &model.StdoutStream{Original: p.writeRaw}
-		return io.Discard, func() {}
-	case p.Alterations == nil:
-		return p.Stdout, func() {}
+		cmd.Stdout.Original, stdout = func(chunk []byte) { p.writeRaw(a, chunk) }, io.Discard
+	case p.Target != ToPerson:
+		stdout = io.MultiWriter(&a.comparison.redacted, p.Stdout)
 	}
-	c := &comparison{}
-	cmd.Stdout = &model.StdoutStream{Original: c.addOriginal}
-	return io.MultiWriter(&c.redacted, p.Stdout), func() { p.Alterations.check(id, c) }
+	return stdout, func() { p.check(a) }
 }

@@ -11,7 +11,6 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/bounded"
 	"github.com/settle-cm/settle/cmd/internal/redact"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
-	"github.com/settle-cm/settle/cmd/internal/runinfo"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/files"
 	"github.com/settle-cm/settle/providers/journal"
@@ -70,19 +69,7 @@ func (f *reportFiles) begin(m *model.Manifest) {
 	f.graphs = append(f.graphs, g)
 }
 
-// writeEvent appends an event to the files of the format jsonl, with environSecrets redacted.
-func (f *reportFiles) writeEvent(e runinfo.Event, environSecrets *redact.Set) {
-	if len(f.events) == 0 {
-		return
-	}
-	line := render.Line(redactEvent(e, environSecrets))
-	for _, file := range f.events {
-		file.write(line)
-	}
-}
-
-// write writes all files, with environSecrets redacted in each format, because a CI job often publishes them. It goes on
-// after a file that cannot be written.
+// write writes all files, with environSecrets redacted. It goes on after a file that cannot be written.
 func (f *reportFiles) write(reports []model.Report, families []render.Family, environSecrets *redact.Set) error {
 	if len(f.to) == 0 {
 		return nil
@@ -109,14 +96,6 @@ func (f *reportFiles) write(reports []model.Report, families []render.Family, en
 		}
 	}
 	return errors.Join(all...)
-}
-
-// Render returns reports in a format, for standard output. If that format is for people, it redacts environSecrets.
-func Render(format render.Format, reports []model.Report, o render.Options, environSecrets *redact.Set) []byte {
-	if format.ForPeople {
-		reports = environSecrets.RedactReports(reports)
-	}
-	return format.Render(reports, o)
 }
 
 // WriteFiles writes reports to files, for commands that run no manifest.

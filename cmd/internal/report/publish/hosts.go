@@ -150,20 +150,16 @@ func (h *Hosts) PrintText(runs []runinfo.HostRun) {
 // names every file that could not be written.
 func (h *Hosts) Close(runs []runinfo.HostRun) error {
 	p := h.p
-	runs = h.completeRuns(runs)
-	forPeople := redactRuns(runs, p.EnvironSecrets)
-	titled := render.HostReports(forPeople, "")
+	runs = redactRuns(h.completeRuns(runs), p.EnvironSecrets)
+	titled := render.HostReports(runs, "")
 	all := []error{p.pipeline.writeOutputs(titled)}
-	for i := range runs {
-		p.noteHiddenOutput(runs[i].Host, &runs[i].Report)
-	}
 	events := p.files.events
 	for _, file := range p.Files {
 		var err error
 		if file.Format == "jsonl" {
 			err, events = events[0].close(), events[1:]
 		} else {
-			err = writeReport(file.Path, renderHosts(file, forPeople))
+			err = writeReport(file.Path, renderHosts(file, runs))
 		}
 		if err != nil {
 			all = append(all, fmt.Errorf("write report %s: %w", file.Path, replace.ExplainError(err)))
@@ -172,7 +168,7 @@ func (h *Hosts) Close(runs []runinfo.HostRun) error {
 	if p.Output == "json" {
 		p.print(p.pipeline.EscapeJSON(render.HostsJSON(runs)))
 	}
-	p.pipeline.end(titled, func() []byte { return render.HostsMarkdown(forPeople) }, p.Output == "text", p.print)
+	p.pipeline.end(titled, func() []byte { return render.HostsMarkdown(runs) }, p.Output == "text", p.print)
 	return errors.Join(all...)
 }
 

@@ -117,7 +117,7 @@ func (p *Publisher) finishInJobLog(n int, shown *model.ResourceReport) (hasResul
 // printStoredOutput prints the output stored in a resource's report, if none was printed live. It does so only on GitLab,
 // which has no job summary.
 func (p *Publisher) printStoredOutput(n int, shown *model.ResourceReport) {
-	if p.printer.Sections == nil || p.hasLines[n] || shown.Quiet {
+	if p.printer.Sections == nil || p.hasLines[n] {
 		return
 	}
 	prefix := p.Err.LinePrefix(shown.ID)

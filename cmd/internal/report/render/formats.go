@@ -20,21 +20,19 @@ type Format struct {
 	Name   string
 	Render func(reports []model.Report, o Options) []byte // one report for each manifest of a call
 
-	InFile          bool // --report takes it
-	ForPeople       bool // people read it, so values that only look like secrets are redacted too
-	HasHiddenOutput bool // it contains the output of a failed command even with `logoutput: false`
-	Follows         bool // Render needs Options.Families, and Options.Previous of the file that it replaces
+	InFile  bool // --report takes it
+	Follows bool // Render needs Options.Families, and Options.Previous of the file that it replaces
 }
 
 // Formats is the table of formats, sorted by name.
 var Formats = []Format{
-	{Name: "html", Render: HTML, InFile: true, ForPeople: true, HasHiddenOutput: true},
-	{Name: "json", Render: JSON, InFile: true, HasHiddenOutput: true},
-	{Name: "jsonl", Render: Events, InFile: true, HasHiddenOutput: true},
-	{Name: "junit", Render: JUnit, InFile: true, ForPeople: true, HasHiddenOutput: true},
-	{Name: "markdown", Render: Markdown, InFile: true, ForPeople: true},
+	{Name: "html", Render: HTML, InFile: true},
+	{Name: "json", Render: JSON, InFile: true},
+	{Name: "jsonl", Render: Events, InFile: true},
+	{Name: "junit", Render: JUnit, InFile: true},
+	{Name: "markdown", Render: Markdown, InFile: true},
 	{Name: "metrics", Render: Metrics, InFile: true, Follows: true},
-	{Name: "text", Render: Text, ForPeople: true},
+	{Name: "text", Render: Text},
 }
 
 // FindFormat returns the format of a name, and false when there is no such format.

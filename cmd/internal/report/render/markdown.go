@@ -275,12 +275,11 @@ func failureDetailsBlock(r *model.Report, o *model.ResourceReport) string {
 		text = append(text, cost)
 	}
 	b.WriteString(fencedBlock("text", strings.Join(text, "\n")))
-	if output := escapeLines(strings.Join(outputLines(o), "\n")); !o.Quiet {
-		if cut := len(output) - markdownOutput; cut > 0 {
-			output = fmt.Sprintf("… %d bytes before these%s\n", cut+countDropped(o, outputLines(o)), pointToLog(o)) + strings.ToValidUTF8(output[cut:], "")
-		}
-		b.WriteString(fencedBlock("text", output))
+	output := escapeLines(strings.Join(outputLines(o), "\n"))
+	if cut := len(output) - markdownOutput; cut > 0 {
+		output = fmt.Sprintf("… %d bytes before these%s\n", cut+countDropped(o, outputLines(o)), pointToLog(o)) + strings.ToValidUTF8(output[cut:], "")
 	}
+	b.WriteString(fencedBlock("text", output))
 	b.WriteString("</details>\n\n")
 	return b.String()
 }

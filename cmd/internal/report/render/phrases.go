@@ -156,11 +156,8 @@ func ignoredSignal(o *model.ResourceReport) bool {
 }
 
 // lastOutputLine returns the last line of a resource's output that is not blank,
-// without colours and escaped; "" when people are not shown its output.
+// without colours and escaped; "" without output.
 func lastOutputLine(o *model.ResourceReport) string {
-	if o.Quiet {
-		return ""
-	}
 	all := outputLines(o)
 	for i := len(all) - 1; i >= 0; i-- {
 		if line := strings.TrimSpace(escape.Text(all[i])); line != "" {

@@ -78,9 +78,9 @@ type Console struct {
 	StatusArea *StatusArea // nil when the stream has none
 	quiet      bool
 
-	isFile    bool // it is redirected to a regular file
-	notesMask sync.Once
-	drawing   sync.Mutex // held while progress is written, and while a command has the terminal
+	isRedirected func() bool // see isRedirectedInStep
+	notesMask    sync.Once
+	drawing      sync.Mutex // held while progress is written, and while a command has the terminal
 }
 
 // NewConsole returns a console that writes to w. The logger gets a fixed palette
@@ -93,7 +93,7 @@ func NewConsole(w io.Writer, o Options) *Console {
 	if c.StatusArea != nil && !o.Quiet {
 		c.ShowAbove(c.StatusArea)
 	}
-	c.isFile = isRegularFile(w)
+	c.isRedirected = sync.OnceValue(func() bool { return isRedirectedInStep(w) })
 	c.Progress = o.Verbose || c.Terminal && !o.Quiet
 	level := log.InfoLevel
 	switch {

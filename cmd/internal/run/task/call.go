@@ -27,16 +27,21 @@ type Call struct {
 	Server     string      // the id of the server, once its turn has begun
 	Blocker    string      // the id of a resource for which the call needs the lock, or ""
 
-	// HasDamagedOutput reports whether settle has altered the binary output of a command. It may be nil.
-	HasDamagedOutput func() bool
+	// FindLoss returns why the redirected output so far has not arrived whole. It is nil if standard output is a log.
+	FindLoss    func() error
+	earlierLoss atomic.Pointer[error] // see output.go
 
 	typed []string        // the ids on the command line
 	turns []turn          // see steps.go
 	named map[string]bool // see IsNamed
+
+	hasUndo map[string]bool // see HasUndoCommand
 }
 
 // New returns the Call for the commands with these ids. Call ExpandSteps before the run.
-func New(ids []string, force bool) *Call { return &Call{typed: ids, Force: force} }
+func New(ids []string, force bool) *Call {
+	return &Call{typed: ids, Force: force, hasUndo: map[string]bool{}}
+}
 
 // IsNamed reports whether a command is named, or a member of a named group. A fact under `for_each` can add members during
 // the run.
@@ -47,9 +52,6 @@ func (c *Call) addNamed(ids []string) {
 		c.named[id] = true
 	}
 }
-
-// MayGoOn reports whether the output so far allows further commands.
-func (c *Call) MayGoOn() bool { return c.HasDamagedOutput == nil || !c.HasDamagedOutput() }
 
 // listMembers returns names and, for each group, the ids of the resources that it requires, also through nested groups.
 func listMembers(m *model.Manifest, names []string) (ids []string) {

@@ -89,6 +89,7 @@ func (s *Turns) Reselect(previous *model.Manifest) {
 func (s *Turns) use(m *model.Manifest) {
 	s.Manifest, s.members = m, listMembers(m, s.names)
 	s.call.addNamed(s.members)
+	s.call.addUndoCommands(m)
 	if named := find(m, s.names[0]); named != nil && !s.HasNext() && s.call.IsServer(named) {
 		s.call.Server = named.ID()
 	}
@@ -106,7 +107,7 @@ func (s *Turns) HasActed(id string) bool { return s.results[id].Acted }
 // Wrap returns act with the rules of a turn. firstTag is engine.Options.TagOffset.
 func (s *Turns) Wrap(act engine.Act, firstTag int) engine.Act {
 	act = s.doubtAfterEarlierTurns(s.skipRepeats(act))
-	act = s.stopAfterDamage(s.passStdin(s.oweForced(act)))
+	act = s.stopAfterLoss(s.trackLoss(s.passStdin(s.oweForced(act))))
 	return s.leaveTail(s.withholdTerminal(s.startOnlyFree(act, firstTag)))
 }
 
@@ -151,7 +152,7 @@ func (s *Turns) Finish() map[string]model.Result {
 		case s.isComplete:
 			o = model.Result{Status: model.Stable, Reason: "it has nothing to run"}
 		case !s.call.MayGoOn():
-			o = model.Result{Status: model.Skipped, Reason: afterDamage}
+			o = model.Result{Status: model.Skipped, Reason: afterLoss}
 		}
 		o.ID = id
 		done[id] = o
@@ -171,19 +172,6 @@ func skipIfDisabled(m *model.Manifest, name string) map[string]model.Result {
 	}
 	delete(done, name)
 	return done
-}
-
-const afterDamage = "the output of an earlier command is corrupt"
-
-// stopAfterDamage wraps act so that only closers start after settle has altered binary output. Another command might delete what
-// that output was meant to save.
-func (s *Turns) stopAfterDamage(act engine.Act) engine.Act {
-	return func(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {
-		if s.call.MayGoOn() || t.Resource.IsCloser() {
-			return act(ctx, t)
-		}
-		return model.Result{ID: t.ID, Status: model.Skipped, Reason: afterDamage}, nil
-	}
 }
 
 // skipRepeats wraps act so that a dependency without guards runs only in the first turn that needs it. Inside a pair it

@@ -1,0 +1,9 @@
+//go:build !linux && !darwin
+
+package proc
+
+// This system shows nothing about other processes.
+
+func findParent(int) int           { return 0 }
+func identifyFile(int, int) string { return "" }
+func readEnvironBlock(int) []byte  { return nil }
