@@ -34,7 +34,7 @@ inputs:
     description: >-
       keep the state of applies in the cache under this name, also after a failure. For runners that are discarded after
       the job; a machine that settle manages keeps its state itself. Without a cache, every subscriber is refreshed once,
-      unless the manifest sets on_missing_state. The state can contain secrets, and pull requests can read the cache
+      unless the manifest sets on_missing_state. Pull requests can read the cache, so settle keeps secrets out of the state
     default: ""
   stream:
     description: >-

@@ -31,7 +31,7 @@ var exitCodes = []manpage.Entry{
 var environmentVariables = []manpage.Entry{
 	{Name: "SETTLE_STATE_DIR", Meaning: "the state directory, unless --state-dir is given"},
 	{Name: "SETTLE_ON_MISSING_STATE", Meaning: "what a run without state does, unless --on-missing-state or the manifest says it"},
-	{Name: "XDG_STATE_HOME", Meaning: "the parent of the state directory settle of users other than root; default: ~/.local/state"},
+	{Name: "XDG_STATE_HOME", Meaning: "the parent of the private directory settle-private, and of the state directory settle of users other than root; default: ~/.local/state"},
 	{Name: "XDG_CACHE_HOME", Meaning: "the parent of the directory settle, where commands over ssh remember the digest of the program; default: ~/.cache"},
 	{Name: "HOME", Meaning: "the home directory of the user who runs settle"},
 	{Name: "SETTLE_VAR_NAME", Meaning: "the value of the manifest variable NAME, unless --var-file or --var gives one"},

@@ -56,7 +56,7 @@ func (c *restoreCommand) run(a *app) []exit.Ending {
 	refused := &exit.Refusal{Code: exit.Unwritten, Err: err}
 	if err == nil {
 		text, refused = restore.Do(restore.Request{
-			StateDir: dir, Backups: journal.BackupDir(dir, ""), Run: c.Run, Paths: c.Paths, List: c.List, Force: c.Force, Own: scope.NewID(time.Now().UTC()),
+			StateDir: dir, Travels: scope.Travels(dir, "."), Run: c.Run, Paths: c.Paths, List: c.List, Force: c.Force, Own: scope.NewID(time.Now().UTC()),
 		})
 	}
 	if !a.Quiet || refused != nil {

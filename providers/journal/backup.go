@@ -32,10 +32,18 @@ func MarkOrphan(backup, identity string) error {
 	return os.WriteFile(filepath.Join(backup, orphanMark), []byte(identity), 0o600)
 }
 
+// pruneAllBackups prunes the backups in the state and in the private directory. keep is as in Finish.
+func (j *Journal) pruneAllBackups(keep int) error {
+	err := j.pruneBackups(BackupDir(j.store.Dir, ""), keep)
+	if _, missing := os.Stat(LocatePrivate()); missing != nil || CheckPrivate() != nil {
+		return err
+	}
+	return errors.Join(err, j.pruneBackups(ChooseBackupDir(j.store.Dir, "", true), keep), expirePrivate())
+}
+
 // pruneBackups removes backups of runs that the history has dropped, once they are old enough. Runs
 // that this journal does not know may belong to another identity and are left alone. keep is as in Finish.
-func (j *Journal) pruneBackups(keep int) error {
-	dir := BackupDir(j.store.Dir, "")
+func (j *Journal) pruneBackups(dir string, keep int) error {
 	entries, err := os.ReadDir(dir)
 	if errors.Is(err, fs.ErrNotExist) || len(entries) == 0 && err == nil {
 		return nil

@@ -23,9 +23,29 @@ func (j *Journal) SaveReport(report *model.Report) error {
 	if past := j.historyRecord(report); past.Converged() {
 		return nil
 	}
+	if j.store.Travels {
+		report = withoutDiffs(*report)
+	}
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	return j.saveReport(report)
+}
+
+// withoutDiffs returns a copy of report that has no file content.
+func withoutDiffs(report model.Report) *model.Report {
+	drop := func(resources []model.ResourceReport) []model.ResourceReport {
+		resources = slices.Clone(resources)
+		for i := range resources {
+			resources[i].Diff, resources[i].Brief.Diff = "", ""
+		}
+		return resources
+	}
+	report.Resources = drop(report.Resources)
+	if report.Undo != nil {
+		report.Undo = new(*report.Undo)
+		report.Undo.Resources = drop(report.Undo.Resources)
+	}
+	return &report
 }
 
 // historyRecord returns the run as the history shows it.
@@ -64,7 +84,7 @@ func (j *Journal) Finish(report *model.Report, keep int) error {
 	if past.Converged() {
 		return nil // a converged run drops no report
 	}
-	return errors.Join(j.prune(), j.pruneBackups(keep))
+	return errors.Join(j.prune(), j.pruneAllBackups(keep))
 }
 
 // findLastKeep returns Record.Keep of the last run that has ended.

@@ -28,6 +28,9 @@ type Store struct {
 	// that goes on from one that was killed. nil: nothing is alive.
 	Alive func(model.Process) bool
 	Boot  string // id of this boot; "" where it is unknown
+	// Travels is set in CI, and if Dir is inside the project. File content and secrets then go to the private directory; see
+	// copies.go.
+	Travels bool
 
 	// readFile, but for tests of a writer that comes between
 	readJournal func(path string) ([]byte, error)

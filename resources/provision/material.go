@@ -109,8 +109,7 @@ func (s *server) findOrMakeKey(m *material, path string, anew bool, fits func(te
 		}
 		return text, nil
 	}
-	waits := s.pendingPath(path)
-	if waits != "" {
+	for _, waits := range s.listPendingPaths(path) {
 		if text, ok, err = s.readIfThere(waits); err != nil {
 			return "", err
 		}
@@ -121,7 +120,7 @@ func (s *server) findOrMakeKey(m *material, path string, anew bool, fits func(te
 	if text, err = create(); err != nil {
 		return "", fmt.Errorf("make %s: %w", path, err)
 	}
-	if waits != "" {
+	if waits := s.pendingPath(path); waits != "" {
 		m.pending = append(m.pending, target{path: waits, mode: 0o600, text: text})
 	}
 	return text, fits(text)

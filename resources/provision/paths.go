@@ -40,9 +40,23 @@ func (s *server) sslDir(r *contract.Reply) string {
 // without a state directory. The helper has seen the key, and must see the same key
 // after a killed run.
 func (s *server) pendingPath(path string) string {
+	if all := s.listPendingPaths(path); len(all) > 0 {
+		return all[0]
+	}
+	return ""
+}
+
+// listPendingPaths returns pendingPath, and then the other place where an earlier run may have left the key. A state that
+// travels keeps its keys in the private directory.
+func (s *server) listPendingPaths(path string) []string {
 	if s.w.StateDir == "" {
-		return ""
+		return nil
 	}
 	sum := sha256.Sum256([]byte(s.identity + "\x00" + path))
-	return filepath.Join(journal.Store{Dir: s.w.StateDir}.Locate(journal.Provisions), hex.EncodeToString(sum[:16]))
+	name := hex.EncodeToString(sum[:16])
+	inState := filepath.Join(journal.Store{Dir: s.w.StateDir}.Locate(journal.Provisions), name)
+	if s.w.Travels {
+		return []string{filepath.Join(journal.LocatePrivateKeys(), name), inState}
+	}
+	return []string{inState}
 }

@@ -252,7 +252,7 @@ func (s *server) confirm() {
 		return
 	}
 	for _, path := range []string{s.seedFile(), s.inSSL(keyFile)} {
-		if waits := s.pendingPath(path); waits != "" {
+		for _, waits := range s.listPendingPaths(path) {
 			_, _ = s.w.Disk.Remove(waits, false) // one that stays equals the key in place
 		}
 	}

@@ -42,6 +42,7 @@ type Options struct {
 	Facts      func(context.Context) ([]byte, error) // of this machine, as a JSON object
 	Now        func() time.Time
 	StateDir   string // where keys wait that no reply has confirmed; "" is nowhere
+	Travels    bool   // as in journal.Store
 	BackupDir  string // of this run; "" without state
 	// ListRestoreFlags returns the flags that `settle restore` needs to find BackupDir, such as --state-dir. It may be nil.
 	ListRestoreFlags func() []string

@@ -111,8 +111,13 @@ func (c *change) needsBackup() bool {
 	return c.isDistrusted
 }
 
-// store writes a file in the state directory.
+// store writes a file in the state directory, or a pending key in the private directory.
 func (s *server) store(t target) error {
+	if dir := filepath.Dir(t.path); s.w.Travels && dir == journal.LocatePrivateKeys() {
+		if err := journal.MakePrivate(dir); err != nil {
+			return err
+		}
+	}
 	_, _, err := s.write(&change{target: target{path: filepath.Dir(t.path), mode: 0o700, dir: true}})
 	if err == nil {
 		_, _, err = s.write(&change{target: t, replace: true})

@@ -1,9 +1,13 @@
 package run
 
 import (
+	"cmp"
+	"errors"
+
 	"github.com/settle-cm/settle/cmd/internal/health"
 	"github.com/settle-cm/settle/cmd/internal/redact"
 	"github.com/settle-cm/settle/cmd/internal/run/undo"
+	"github.com/settle-cm/settle/providers/journal"
 )
 
 // saveHealthChecks stores the health checks that settle check runs after this apply.
@@ -16,5 +20,15 @@ func (r *run) saveHealthChecks() error {
 		Manifest: r.scope.FindWhole(), Types: r.l.Types, Report: &r.l.Report, Secrets: redact.WithFields(r.l.Secrets),
 		IsWhole: r.Selection.SelectsAll() && r.isComplete(), IsHeld: undo.DecodeHolds(store.ReadHold()).ApplyToFullRuns(),
 	}
-	return r.state.locked.SaveQuestions(apply.Update(health.DecodeQuestions(store.ReadQuestions())).Encode())
+	var unsaved error
+	if store.Travels {
+		secrets, key := r.l.NewPortableSecrets(), journal.Key(store.Dir)(true)
+		apply.HideSecrets = func(form []byte) []byte {
+			form, err := secrets.ReferInCheck(form, key)
+			unsaved = cmp.Or(unsaved, err)
+			return form
+		}
+	}
+	next := apply.Update(health.DecodeQuestions(store.ReadQuestions()))
+	return errors.Join(r.state.locked.SaveQuestions(next.Encode()), unsaved)
 }

@@ -94,11 +94,19 @@ func mainCode(m *testing.M, folders []string) int {
 		return 1
 	}
 	code := m.Run()
+	removePrivateDir(os.Getenv("HOME"))
 	if left, err := os.ReadDir(os.Getenv("HOME")); code == 0 && (err != nil || len(left) > 0) {
 		fmt.Fprintf(os.Stderr, "a test wrote into HOME, or removed it: %v %v\n", left, err)
 		return 1
 	}
 	return code
+}
+
+// removePrivateDir removes the private directory from home. settle creates it if a test keeps its state in its project.
+func removePrivateDir(home string) {
+	_ = os.RemoveAll(filepath.Join(home, ".local/state/settle-private")) // the caller reports what is left
+	_ = os.Remove(filepath.Join(home, ".local/state"))
+	_ = os.Remove(filepath.Join(home, ".local"))
 }
 
 // tempDir returns a directory with home in it that other users can enter:

@@ -80,7 +80,8 @@ var oddInFileName = model.Pattern(`[^A-Za-z0-9_]+`)
 
 // saveDump writes a dump into the run's backup directory, syncs it, and returns its path and size.
 func (r *resource) saveDump(ctx context.Context, stage model.Stage, effect *model.Effect) (name string, size int64, err error) {
-	dir := filepath.Join(r.env.BackupDir, files.BackupDumps)
+	backupDir := r.env.LocateStateBackup() // only `backup: true` asks for a dump
+	dir := filepath.Join(backupDir, files.BackupDumps)
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return "", 0, err
 	}
@@ -91,7 +92,7 @@ func (r *resource) saveDump(ctx context.Context, stage model.Stage, effect *mode
 	}
 	size, err = r.writeDump(ctx, stage, effect, file)
 	if err = cmp.Or(err, file.Close()); err != nil {
-		for _, made := range []string{file.Name(), dir, r.env.BackupDir} {
+		for _, made := range []string{file.Name(), dir, backupDir} {
 			_ = os.Remove(made) // fails harmlessly for a non-empty directory
 		}
 		return "", 0, err
@@ -100,7 +101,7 @@ func (r *resource) saveDump(ctx context.Context, stage model.Stage, effect *mode
 	if err := os.Rename(file.Name(), name); err != nil {
 		return "", 0, err
 	}
-	return name, size, syncDirectories(dir, r.env.BackupDir, filepath.Dir(r.env.BackupDir), r.env.StateDir)
+	return name, size, syncDirectories(dir, backupDir, filepath.Dir(backupDir), r.env.StateDir)
 }
 
 // writeDump runs the `dump` verb with file as its standard output.

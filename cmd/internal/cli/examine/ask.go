@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/health"
+	"github.com/settle-cm/settle/cmd/internal/run/portable"
 	"github.com/settle-cm/settle/cmd/internal/run/verdict"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/resources"
@@ -35,8 +36,10 @@ type failure struct {
 }
 
 // runAll runs the stored health checks concurrently, and then each check with IsSerial alone. It returns the failures
-// sorted by id.
-func runAll(ctx context.Context, w resources.World, all []model.Question, access *accessTest) (failures []failure) {
+// sorted by id. key returns the key of the state.
+func runAll(
+	ctx context.Context, w resources.World, all []model.Question, access *accessTest, key func(create bool) []byte,
+) (failures []failure) {
 	w.Grace = grace
 	asker := resources.NewTable(w).Asker
 	var (
@@ -57,7 +60,10 @@ func runAll(ctx context.Context, w resources.World, all []model.Question, access
 	}
 	slots := make(chan struct{}, maxAtOnce)
 	for _, q := range all {
-		switch {
+		var err error
+		switch q.Form, err = portable.ResolveCheck(q.Form, key); {
+		case err != nil:
+			note(q, err)
 		case q.Form == nil:
 		case q.Kind == model.AskService:
 			services = append(services, q)

@@ -32,7 +32,7 @@ func FindFaults(ctx context.Context, store journal.Store, w resources.World, now
 	last := health.DecodeAnswers(store.ReadAnswers())
 	next := health.Answers{Time: now, Failing: map[string]time.Time{}}
 	access := newAccessTest(store, last.AccessPassed, runs.changed, now)
-	failures := runAll(ctx, w, stored.Questions, access)
+	failures := runAll(ctx, w, stored.Questions, access, journal.Key(store.Dir))
 	if ctx.Err() != nil {
 		return h
 	}

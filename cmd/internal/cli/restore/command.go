@@ -19,7 +19,7 @@ import (
 // Request holds the arguments of `settle restore`.
 type Request struct {
 	StateDir string
-	Backups  string // directory with one backup per run
+	Travels  bool   // as in journal.Store
 	Run      string // run id or "last"; "" lists the backups
 	Paths    []string
 	List     bool
@@ -29,17 +29,18 @@ type Request struct {
 
 // Do carries out a request, and returns its output.
 func Do(r Request) (string, *exit.Refusal) {
-	runs, err := listRuns(r.Backups)
+	found, err := findPlaces(r.StateDir, r.Run)
+	runs, inState := found.listRuns(), journal.BackupDir(r.StateDir, "")
 	var title string
 	switch {
 	case err != nil:
 		return "", refuseUnread(err)
 	case len(runs) == 0 && r.Run == "":
-		return "no backups in " + escape.Text(r.Backups) + "\n", nil
+		return "no backups in " + escape.Text(inState) + "\n", nil
 	case r.Run == "":
-		return describeRuns(r.StateDir, r.Backups, runs), nil
+		return describeRuns(r.StateDir, found, runs), nil
 	case len(runs) == 0:
-		return "", exit.Refuse(exit.Usage, "no backups in %s: run settle as the user who has applied, or give --state-dir", r.Backups)
+		return "", exit.Refuse(exit.Usage, "no backups in %s: run settle as the user who has applied, or give --state-dir", inState)
 	case r.Run == "last":
 		r.Run = runs[0]
 		if own := nameManifests(r.StateDir, runs)[r.Run]; own != "" {
@@ -48,43 +49,74 @@ func Do(r Request) (string, *exit.Refusal) {
 	case !slices.Contains(runs, r.Run):
 		return "", exit.Refuse(exit.Usage, "run %q has no backup; these have one: %s", r.Run, model.ListPaths(runs))
 	}
-	opts := backup.Options{Dir: filepath.Join(r.Backups, r.Run), Force: r.Force, OverwriteBackupDir: filepath.Join(r.Backups, r.Own)}
-	for _, path := range r.Paths {
-		if path, err = filepath.Abs(path); err != nil {
-			return "", refuseUnread(err)
-		}
-		opts.Paths = append(opts.Paths, path)
+	parts, refused := r.selectParts(found[r.Run])
+	if refused != nil {
+		return "", refused
 	}
-	text, refused := r.restore(opts)
+	text, refused := r.restore(parts)
 	return text + title, refused
 }
 
-func (r Request) restore(opts backup.Options) (string, *exit.Refusal) {
-	items, err := backup.Select(opts)
-	if errors.As(err, new(*backup.NotSavedError)) {
-		return "", exit.Refuse(exit.Usage, "%w; settle restore %s --list names its files", err, r.Run)
-	} else if err != nil {
-		return "", refuseUnread(err)
+// part is the selection from one of the backup directories of a run.
+type part struct {
+	opts  backup.Options
+	items []backup.Item
+}
+
+// selectParts selects the requested paths from dirs. Each path has to be in one of them.
+func (r Request) selectParts(dirs []string) (parts []part, refused *exit.Refusal) {
+	paths := make([]string, len(r.Paths))
+	for i, path := range r.Paths {
+		var err error
+		if paths[i], err = filepath.Abs(path); err != nil {
+			return nil, refuseUnread(err)
+		}
 	}
-	if !r.List {
-		backup.PutAll(items, opts)
+	missing := slices.Clone(paths)
+	for _, dir := range dirs {
+		isPrivate := r.Travels || dir != journal.BackupDir(r.StateDir, r.Run) // a replaced file may have a secret
+		opts := backup.Options{Dir: dir, Paths: paths, Force: r.Force}
+		opts.OverwriteBackupDir = journal.ChooseBackupDir(r.StateDir, r.Own, isPrivate)
+		items, lacking, err := backup.SelectPresent(opts)
+		if err != nil {
+			return nil, refuseUnread(err)
+		}
+		missing = slices.DeleteFunc(missing, func(path string) bool { return !slices.Contains(lacking, path) })
+		parts = append(parts, part{opts, items})
 	}
-	var text strings.Builder
-	text.WriteString(describeItems(items))
-	text.WriteString(noteDumps(opts.Dir, r.Run))
-	if lacksAttributes(items) {
-		text.WriteString("note: a backup of settle 0.2 lacks owners, groups, modes and times: its files come back as yours, with mode 0600\n")
+	if len(missing) > 0 {
+		return nil, exit.Refuse(exit.Usage, "%w; settle restore %s --list names its files", &backup.NotSavedError{Path: missing[0]}, r.Run)
 	}
-	if _, err := os.Stat(opts.OverwriteBackupDir); err == nil && journal.MarkOrphan(opts.OverwriteBackupDir, "") == nil {
-		text.WriteString("note: the replaced files are in the backup " + r.Own + "\n")
+	return parts, nil
+}
+
+func (r Request) restore(parts []part) (string, *exit.Refusal) {
+	var all []backup.Item
+	var notes strings.Builder
+	hasReplaced := false
+	for _, p := range parts {
+		if !r.List {
+			backup.PutAll(p.items, p.opts)
+		}
+		all = append(all, p.items...)
+		if _, err := os.Stat(p.opts.OverwriteBackupDir); err == nil && journal.MarkOrphan(p.opts.OverwriteBackupDir, "") == nil {
+			hasReplaced = true
+		}
+		if err := r.restoreRecords(p.opts.Dir, p.items); err != nil {
+			notes.WriteString("note: the state does not record that settle has created these files: " + escape.Text(err.Error()) + "; restore them once more later\n")
+		}
 	}
-	if err := r.restoreRecords(opts.Dir, items); err != nil {
-		text.WriteString("note: the state does not record that settle has created these files: " + escape.Text(err.Error()) + "; restore them once more later\n")
+	text := describeItems(all) + noteDumps(parts[0].opts.Dir, r.Run)
+	if lacksAttributes(all) {
+		text += "note: a backup of settle 0.2 lacks owners, groups, modes and times: its files come back as yours, with mode 0600\n"
 	}
-	if n := countLeft(items); n > 0 {
-		return text.String(), exit.Refuse(exit.Failed, "%s not restored", model.CountNoun(n, "entry"))
+	if hasReplaced {
+		text += "note: the replaced files are in the backup " + r.Own + "\n"
 	}
-	return text.String(), nil
+	if n := countLeft(all); n > 0 {
+		return text + notes.String(), exit.Refuse(exit.Failed, "%s not restored", model.CountNoun(n, "entry"))
+	}
+	return text + notes.String(), nil
 }
 
 func refuseUnread(err error) *exit.Refusal {

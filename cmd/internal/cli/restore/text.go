@@ -1,10 +1,7 @@
 package restore
 
 import (
-	"cmp"
 	"fmt"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 
@@ -13,7 +10,6 @@ import (
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
 	"github.com/settle-cm/settle/model/download"
-	"github.com/settle-cm/settle/providers/files"
 	"github.com/settle-cm/settle/providers/journal"
 )
 
@@ -68,27 +64,6 @@ func countLeft(items []backup.Item) (n int) {
 	return n
 }
 
-// listRuns returns the runs that have a backup below parent, the newest first.
-func listRuns(parent string) (runs []string, err error) {
-	entries, err := os.ReadDir(parent)
-	if os.IsNotExist(err) {
-		return nil, nil
-	}
-	changed := map[string]int64{} // tie-breaker: run ids have one-second resolution
-	for _, entry := range entries {
-		if info, err := os.Stat(filepath.Join(parent, entry.Name(), files.BackupIndex)); err == nil {
-			changed[entry.Name()] = info.ModTime().UnixNano()
-		}
-		runs = append(runs, entry.Name())
-	}
-	slices.SortFunc(runs, func(a, b string) int {
-		secondA, _, _ := strings.Cut(a, "-")
-		secondB, _, _ := strings.Cut(b, "-")
-		return cmp.Or(cmp.Compare(secondB, secondA), cmp.Compare(changed[b], changed[a]))
-	})
-	return runs, err
-}
-
 // nameManifests maps each run to the suffix ", of MANIFEST". It returns nil unless the runs belong to several manifests.
 func nameManifests(stateDir string, runs []string) map[string]string {
 	words, manifests := map[string]string{}, map[string]bool{}
@@ -104,14 +79,21 @@ func nameManifests(stateDir string, runs []string) map[string]string {
 }
 
 // describeRuns returns a line for the backup of each run.
-func describeRuns(stateDir, parent string, runs []string) string {
+func describeRuns(stateDir string, found places, runs []string) string {
 	var b strings.Builder
 	manifests := nameManifests(stateDir, runs)
 	for _, run := range runs {
-		if kept, entries := backup.Measure(filepath.Join(parent, run)); kept != nil {
-			fmt.Fprintf(&b, "%s  %s, %s%s\n", escape.Text(run), model.CountNoun(entries, "entry"), download.Size(kept.Bytes), manifests[run])
+		var entries int
+		var size int64
+		for _, dir := range found[run] {
+			if kept, n := backup.Measure(dir); kept != nil {
+				entries, size = entries+n, size+kept.Bytes
+			}
 		}
-		if dumps, bytes := listDumps(filepath.Join(parent, run)); len(dumps) > 0 {
+		if entries > 0 {
+			fmt.Fprintf(&b, "%s  %s, %s%s\n", escape.Text(run), model.CountNoun(entries, "entry"), download.Size(size), manifests[run])
+		}
+		if dumps, bytes := listDumps(found[run][0]); len(dumps) > 0 { // dumps are in the state, which comes first
 			fmt.Fprintf(&b, "%s  %s, %s%s\n", escape.Text(run), model.CountNoun(len(dumps), "dump"), download.Size(bytes), manifests[run])
 		}
 	}

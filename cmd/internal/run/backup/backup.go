@@ -1,6 +1,6 @@
 // Package backup restores files from the backup directory of a run.
 //
-// The command settle restore calls [Select] and then [PutAll]; start reading there. Package walk calls [PutBack] to revert
+// The command settle restore calls [SelectPresent] and then [PutAll]; start reading there. Package walk calls [PutBack] to revert
 // a trial purge of a directory, and package run calls [Measure] for the report. An entry is a file, directory or symlink.
 package backup
 
@@ -49,25 +49,36 @@ type Options struct {
 
 // Select returns the backup entries at or below opts.Paths, and their parent directories.
 func Select(opts Options) ([]Item, error) {
+	items, missing, err := SelectPresent(opts)
+	if len(missing) > 0 {
+		return nil, &NotSavedError{missing[0]}
+	}
+	return items, err
+}
+
+// SelectPresent is like Select, but returns the paths that the backup lacks instead of an error.
+func SelectPresent(opts Options) (items []Item, missing []string, err error) {
 	all, err := files.ReadBackup(opts.Dir)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
+	var present []string
 	for _, path := range opts.Paths {
-		if !slices.ContainsFunc(all, func(s files.Saved) bool { return s.Path == path || path == "/" }) {
-			return nil, &NotSavedError{path}
+		if slices.ContainsFunc(all, func(s files.Saved) bool { return s.Path == path || path == "/" }) {
+			present = append(present, path)
+		} else {
+			missing = append(missing, path)
 		}
 	}
-	var items []Item
 	for _, s := range all {
-		isChosen := len(opts.Paths) == 0 || slices.ContainsFunc(opts.Paths, func(path string) bool { return disk.IsWithin(s.Path, path) })
-		if isChosen || slices.ContainsFunc(opts.Paths, func(path string) bool { return disk.IsWithin(path, s.Path) }) {
+		isChosen := len(opts.Paths) == 0 || slices.ContainsFunc(present, func(path string) bool { return disk.IsWithin(s.Path, path) })
+		if isChosen || slices.ContainsFunc(present, func(path string) bool { return disk.IsWithin(path, s.Path) }) {
 			s.IsAbove = s.IsAbove || !isChosen
 			items = append(items, Item{Saved: s, Status: Listed})
 		}
 	}
 	remapOwners(items)
-	return items, nil
+	return items, missing, nil
 }
 
 // NotSavedError reports a path that is not in the backup.

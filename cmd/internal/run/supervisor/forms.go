@@ -28,6 +28,9 @@ func (s *Supervisor) encodeCheck(c model.Check) []byte {
 	if s.run.Redact(string(form)) != string(form) {
 		return nil
 	}
+	if s.run.State().Travels && s.secrets().AreIn(string(form)) { // the token of a job, which the manifest does not declare
+		return nil
+	}
 	return form
 }
 

@@ -38,6 +38,7 @@
 //	What if a command ran several times in one record?    executions.go
 //	Which run does `settle undo` roll back next?          next.go, skipping.go
 //	How are secrets hidden in a later rollback?           secrets.go
+//	What does a state in CI not contain?                  private.go
 //	How long is a file with `backup: false` kept?         transient.go
 //	Which records are deleted when the disk is full?      space.go
 //	What is the file format of a record?                  entry.go

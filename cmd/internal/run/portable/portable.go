@@ -1,0 +1,113 @@
+// Package portable keeps secrets out of a state that travels, such as a state in the cache of a CI service. It replaces
+// each secret in a stored command or health check by a reference to an environment variable, and resolves the references
+// on another machine. The complete text goes to the private directory; see [journal.LocatePrivate].
+//
+// Packages undo and run write the references, and packages undo and examine resolve them. Start reading at [Secrets].
+package portable
+
+import (
+	"cmp"
+	"os"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/cmd/internal/redact"
+	"github.com/settle-cm/settle/model/secret"
+	"github.com/settle-cm/settle/resources/exec"
+)
+
+// delimiter encloses the name in a reference. Neither an argument nor an environment variable can contain it.
+const delimiter = "\x00"
+
+// VariablePrefix begins the name of the environment variable that sets a variable of the manifest.
+const VariablePrefix = "SETTLE_VAR_"
+
+// Secrets are the values that a state must not contain, and the variables that supply some of them.
+type Secrets struct {
+	redactor  *secret.Redactor
+	variables []variable // the longest value first, because it may contain a shorter value
+}
+
+type variable struct{ name, value string }
+
+// NewSecrets returns the declared secrets of a manifest, together with the values in environ whose name suggests a secret.
+// environ is a list of NAME=VALUE.
+func NewSecrets(declared, environ []string) *Secrets {
+	values := slices.Concat(declared, redact.ListEnvironSecrets(environ))
+	s := &Secrets{}
+	s.redactor, _ = secret.New(values)
+	isSecret := map[string]bool{}
+	for _, value := range values {
+		isSecret[value] = len(value) >= secret.MinLength
+	}
+	for _, pair := range environ {
+		if name, value, _ := strings.Cut(pair, "="); isSecret[value] {
+			s.variables = append(s.variables, variable{name, value})
+		}
+	}
+	slices.SortFunc(s.variables, func(a, b variable) int {
+		return cmp.Or(len(b.value)-len(a.value), a.rank()-b.rank(), strings.Compare(a.name, b.name))
+	})
+	return s
+}
+
+// rank orders variables with the same value. A later job is most likely to set a variable of the manifest.
+func (v variable) rank() int {
+	if strings.HasPrefix(v.name, VariablePrefix) {
+		return 0
+	}
+	return 1
+}
+
+// AreIn reports whether text contains a secret.
+func (s *Secrets) AreIn(text string) bool { return s.redactor.Redact(text) != text }
+
+// AreInCommand reports whether a stored command contains a secret, or sets a variable whose name suggests a secret.
+func (s *Secrets) AreInCommand(stored string) (found bool) {
+	exec.MapStoredValues(stored, func(text string) string {
+		isGuessed := redact.ListEnvironSecrets([]string{text}) != nil && !strings.Contains(text, delimiter)
+		found = found || isGuessed || s.AreIn(text)
+		return text
+	})
+	return found || s.AreIn(stored)
+}
+
+// ReferInCommand returns a stored command with references in place of its secrets, and the names of their variables. It
+// returns "" if no variable supplies one of the secrets.
+func (s *Secrets) ReferInCommand(stored string) (referring string, names []string) {
+	referring = exec.MapStoredValues(stored, func(text string) string {
+		for _, v := range s.variables {
+			if replaced := replaceOutsideReferences(text, v.value, v.name); replaced != text {
+				text, names = replaced, append(names, v.name)
+			}
+		}
+		return text
+	})
+	if len(names) == 0 || s.AreInCommand(referring) {
+		return "", nil
+	}
+	slices.Sort(names)
+	return referring, slices.Compact(names)
+}
+
+// replaceOutsideReferences replaces value in text by a reference. A secret may also be a part of a variable's name.
+func replaceOutsideReferences(text, value, reference string) string {
+	parts := strings.Split(text, delimiter)
+	for i := 0; i < len(parts); i += 2 {
+		parts[i] = strings.ReplaceAll(parts[i], value, delimiter+reference+delimiter)
+	}
+	return strings.Join(parts, delimiter)
+}
+
+// ResolveCommand is the reverse of ReferInCommand. It uses the present values of the variables, so a rotated token works.
+// If a variable is empty, it returns only that variable's name.
+func ResolveCommand(referring string, names []string) (stored, missing string) {
+	var pairs []string
+	for _, name := range names {
+		if os.Getenv(name) == "" {
+			return "", name
+		}
+		pairs = append(pairs, delimiter+name+delimiter, os.Getenv(name))
+	}
+	return exec.MapStoredValues(referring, strings.NewReplacer(pairs...).Replace), ""
+}
