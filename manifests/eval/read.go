@@ -142,6 +142,6 @@ func (e *Env) readTemplate(f Frame, n *yaml.Node) (model.Value, Found, bool) {
 		return model.Value{}, found, false
 	}
 	text, ok := e.fillTemplate(f, t, &found)
-	path.Items = []model.Value{{Pos: path.Pos, Text: text, Quoted: true}}
+	path.Items = []model.Value{{Pos: path.Pos, Text: text, Quoted: true, Placeholders: t.describeLiteral()}}
 	return path, e.finish(f, found), ok
 }

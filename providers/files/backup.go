@@ -82,7 +82,7 @@ func (p *parent) backUp(base, dir, path string, index *indexLines) error {
 	index.add(roleCopy, path, &st, readLabel(p.join(base)))
 	switch kind(&st) {
 	case disk.Regular:
-		err = p.backUpFile(base, to)
+		err = p.backUpFile(base, to, true)
 	case disk.Directory:
 		err = p.backUpDirectory(base, dir, path, index)
 	case disk.Link:
@@ -98,7 +98,7 @@ func (p *parent) backUp(base, dir, path string, index *indexLines) error {
 	return err
 }
 
-func (p *parent) backUpFile(base, to string) error {
+func (p *parent) backUpFile(base, to string, syncs bool) error {
 	fd, err := openRetry(p.fd, base, unix.O_RDONLY|unix.O_NOFOLLOW|unix.O_NONBLOCK, 0)
 	if err != nil {
 		return err
@@ -114,7 +114,10 @@ func (p *parent) backUpFile(base, to string) error {
 	if errors.Is(err, io.EOF) {
 		err = w.trim()
 	}
-	err = errors.Join(err, copied.Sync(), copied.Close())
+	if err == nil && syncs {
+		err = copied.Sync()
+	}
+	err = errors.Join(err, copied.Close())
 	if err != nil {
 		_ = os.Remove(to) // a partial copy is worse than no copy
 	}

@@ -68,6 +68,7 @@ func (v *view) action() model.Action {
 func (a *archive) Check(ctx context.Context, ask model.Ask) (model.Decision, error) {
 	d := model.Decision{Read: []string{a.decidingProperty()}}
 	a.unfinished = ask.Unfinished // Run is not told, and a half merged tree can look complete
+	a.findProof = ask.Proof
 	a.byHand = !a.checksOnRefresh && slices.ContainsFunc(ask.Owed, func(o model.OwedRefresh) bool { return o.By == model.ByHand })
 	v, err := a.look(ctx, ask.LastState, ask.Unfinished)
 	if err != nil {
@@ -139,7 +140,7 @@ func (a *archive) noteStable(v *view, ask model.Ask, d *model.Decision) {
 		}
 	case ask.RemembersState:
 		if v.adopt {
-			now.place, now.unpacked = a.placeTag(), a.request.Checksum.String()
+			now.place, now.unpacked, now.unpackedAt = a.placeTag(), a.request.Checksum.String(), neverUnpacked
 			d.Warnings = append(d.Warnings, v.note+": if it is another version, remove it and apply again")
 		}
 		if a.keeps() {

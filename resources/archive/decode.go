@@ -27,6 +27,9 @@ func (t *types) decode(b *model.Body) model.Spec {
 		sensitive: b.Bool("sensitive"), timeout: b.Duration("timeout"), checksOnRefresh: b.Text("on_refresh") == "check",
 		stays: b.Has("undo") && !b.Bool("undo"),
 	}
+	if b.Has("backup") {
+		a.backup = new(b.Bool("backup"))
+	}
 	b.RefuseGroupIn("owner")
 	a.decodePaths(b)
 	a.decodeRequest(b)

@@ -4,6 +4,7 @@ import (
 	"crypto/sha256"
 	"encoding/base64"
 	"fmt"
+	"strconv"
 	"strings"
 
 	"github.com/settle-cm/settle/model/disk"
@@ -19,12 +20,14 @@ type lastState struct {
 	version  string   // of the file at path: it needs no reading while this is the same
 	source   string   // download.Request.Source of the archive, "" when it is not known
 	entries  []string // at the top of the tree, as keepPresent writes them
+
+	unpackedAt int64 // in Unix nanoseconds; 0 if it is unknown, as up to 0.11
 }
 
 // nothing takes the place of an empty field.
 const nothing = "-"
 
-// String returns five fields. The fourth has the file's version, the query and the entries, separated by slashes.
+// String returns five fields, and unpackedAt if it is known. The fourth has the file's version, the query and the entries, separated by slashes.
 func (l lastState) String() string {
 	address, query, hasQuery := strings.Cut(l.source, "?")
 	version := l.version
@@ -37,6 +40,9 @@ func (l lastState) String() string {
 			fields[i] = nothing
 		}
 	}
+	if l.unpackedAt != 0 {
+		fields = append(fields, strconv.FormatInt(l.unpackedAt, 10))
+	}
 	return strings.Join(fields, " ")
 }
 
@@ -44,6 +50,13 @@ func (l lastState) String() string {
 // version of settle wrote is as good as none.
 func parseLastState(text string) *lastState {
 	fields := strings.Fields(text)
+	var unpackedAt int64
+	if len(fields) == 6 {
+		var err error
+		if unpackedAt, err = strconv.ParseInt(fields[5], 10, 64); err == nil {
+			fields = fields[:5]
+		}
+	}
 	if len(fields) != 5 {
 		return nil
 	}
@@ -54,6 +67,7 @@ func parseLastState(text string) *lastState {
 	}
 	parts := strings.Split(fields[3], "/")
 	l := &lastState{place: fields[0], unpacked: fields[1], kept: fields[2], version: parts[0], source: fields[4]}
+	l.unpackedAt = unpackedAt
 	if len(parts) > 1 {
 		l.entries = parts[2:]
 		if parts[1] != "" {

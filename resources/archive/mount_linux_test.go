@@ -119,7 +119,7 @@ func TestDirectoryOfAnImageIsPurged(t *testing.T) {
 	if err != nil || !os.SameFile(before, after) || after.Sys().(*syscall.Stat_t).Gid != 14 {
 		t.Errorf("the directory was replaced, or has no new group: %v, %v", after, err)
 	}
-	s.step(model.Changed, "checksum changed", 1, two, "extract_parent: DIR/app, purge: true")
+	s.step(model.Changed, "checksum changed", 1, two, "extract_parent: DIR/app, purge: true, backup: false")
 	s.expect(map[string]string{".keep": "", "file": "", "app/x": "two"})
 	s.dir = whole
 }

@@ -49,6 +49,11 @@ The old tree is exchanged for the new one in one step, so no reader finds half o
 	},
 	{Name: "creates", Kind: model.Lines, Path: true, Meaning: "paths that unpacking creates; the archive is unpacked if one of them is missing", More: "With creates, other missing entries do not count.", Example: "/opt/app/bin/app"},
 	{Name: "cleanup", Kind: model.Bool, Default: "false", Meaning: "remove the archive after unpacking; needs extract_parent and creates", Example: "true"},
+	{
+		Name: "backup", Kind: model.Bool, Default: "only a file that settle has not written", Meaning: "keep the replaced or removed files in the backup of the run, as file does",
+		More:    "A file in extract_parent counts as settle's if it is not newer than the last unpacking, and that archive had its top-level entry. A file that keeps its content is never copied.",
+		Example: "false",
+	},
 	{Name: "owner", Kind: model.Line, Default: "the user who runs settle", Meaning: "user that owns the archive and everything that is unpacked, by name or number; an existing directory keeps its owner, unless purge is set", Example: "app"},
 	{Name: "group", Kind: model.Line, Default: "as the system sets it", Meaning: "group of the archive and everything that is unpacked, by name or number; an existing directory keeps its group, unless purge is set", Example: "app"},
 	{

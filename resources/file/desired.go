@@ -13,6 +13,7 @@ import (
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
 	"github.com/settle-cm/settle/model/download"
+	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
 // desired is the declaration of one path. A resource declares one path, or with
@@ -32,6 +33,8 @@ type desired struct {
 	bits        uint32        // permissions of the source, for a new entry without both; 0: none
 
 	ahead *model.Foresight // as in model.Ask
+
+	hasPrivateSource bool // other users cannot read the file to copy
 }
 
 // hasContent reports whether the content of the file is declared.
@@ -52,8 +55,8 @@ func (f *file) visit(ahead *model.Foresight, fn func(desired) error) error {
 	if err := f.foreseeSource(&p); err != nil {
 		return err
 	}
-	if f.sensitive && f.kind == disk.Regular {
-		p.defaultMode = new(uint32(0o600))
+	if f.kind == disk.Regular {
+		p.defaultMode = f.chooseSecretMode()
 	}
 	if p.source != "" {
 		info, err := os.Stat(f.source)
@@ -87,6 +90,7 @@ func (f *file) desired() desired {
 // source under the umask. A sensitive copy is private to its owner.
 func (f *file) setModeOfCopy(p *desired, info fs.FileInfo) {
 	p.bits = uint32(info.Mode().Perm())
+	p.hasPrivateSource = !info.IsDir() && kit.IsPrivate(p.bits)
 	if f.sensitive && !info.IsDir() {
 		p.defaultMode = new(p.bits & 0o700)
 	}
@@ -222,6 +226,6 @@ func (f *file) foreseeSource(p *desired) error {
 		return nil
 	}
 	text, err := outcome.Content()
-	p.content, p.source = &text, ""
+	p.content, p.source, p.hasPrivateSource = &text, "", outcome.Private
 	return err
 }

@@ -1,29 +1,28 @@
 package file
 
 import (
-	"cmp"
 	"fmt"
 	"os"
 	"strings"
 	"sync"
 
 	"github.com/settle-cm/settle/model/disk"
+	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
-// noteExposure returns a note if a new file contains a secret and would be world-readable.
+// noteExposure returns a note if a change leaves a secret in a world-readable file.
 func (f *file) noteExposure(c *comparison) []string {
-	const readByOthers = 0o004
-	if c.kind != disk.Regular || !f.declaresSecret() {
+	if c.kind != disk.Regular || !f.sensitive && !f.insertsSecret() {
 		return nil
 	}
-	mode := cmp.Or(c.mode, c.defaultMode)
-	if mode == nil {
-		mode = new(0o666 &^ umask())
+	mode, noun := c.newFile(false).Mode, "new file"
+	if c.have.Kind == disk.Regular {
+		noun = "file"
 	}
-	if *mode&readByOthers == 0 {
+	if mode == nil || kit.IsPrivate(*mode) {
 		return nil
 	}
-	return []string{fmt.Sprintf(`its content has a secret, and mode %04o lets everyone read the new file; set mode: "%04o", and as owner the user who reads it`, *mode, *mode&0o700)}
+	return []string{fmt.Sprintf(`its content has a secret, and mode %04o lets everyone read the %s; set mode: "%04o", and as owner the user who reads it`, *mode, noun, *mode&0o700)}
 }
 
 // umask returns the process's umask. It prefers /proc, because a program that imports this package may have changed its umask.

@@ -149,6 +149,9 @@ type file struct {
 	declaresBackup bool     // the manifest sets backup, to either value
 	foreign        []string // the foreign files that the last Check has found; see foreign.go
 
+	findProof func(model.Object) string // model.Ask.Proof of the last Check; may be nil
+	declared  kit.Declared              // of content
+
 	// goalHasParents adds same_parents to Reversal.Goal, so that setting it ends a hold. It is false for the uses that
 	// 0.7 accepted, whose stored holds have to keep their goal.
 	goalHasParents bool

@@ -2,98 +2,182 @@ package file
 
 import (
 	"context"
+	"math"
 	"strings"
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
+	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
-// A foreign file is a regular file whose content settle has not written. If a link or a directory replaces a foreign file,
-// no diff shows what is lost. So settle backs it up unasked, unless the resource has the property `backup`.
+// A foreign file is a regular file whose content settle has not written. Check lists the foreign files that a change
+// replaces or removes, and Run backs them up first. A file that is known to have held a secret is never listed.
 
-// replacesForeign reports whether the change replaces a foreign file, and the manifest does not say whether to keep it.
-func (f *file) replacesForeign(c *comparison, ask *model.Ask) bool {
-	replacesKind := c.replace && c.have.Kind == disk.Regular && c.kind != disk.Regular
-	return replacesKind && !f.declaresBackup && !f.hasWritten(c, ask)
+// foreignFiles collects the foreign files of one Check.
+type foreignFiles struct {
+	*file
+	ask     *model.Ask
+	written writtenFiles // parsed on first use
+	paths   []string
+
+	// mayHaveReplaced is set with written. If the last state has no list, files without an ownership record then count
+	// as settle's, so that the first release after an upgrade does not back up the whole tree.
+	mayHaveReplaced bool
 }
 
-// hasWritten reports whether the file has the content that settle wrote last.
-func (f *file) hasWritten(c *comparison, ask *model.Ask) bool {
-	return c.have.Size <= sumBytes && (f.matchesLastState(c, ask.LastState) || f.matchesProof(c, ask))
-}
-
-// matchesLastState compares the file with the digest that this resource has stored.
-func (f *file) matchesLastState(c *comparison, lastState string) bool {
-	key := f.w.Key(false)
-	last := f.parseLastState(key, lastState)
-	if last == nil || last.summed != sumContent && last.summed != sumSource {
+// keepsForeign reports whether foreign files need a backup. `backup: true` copies every file, and `backup: false` none.
+func (f *file) keepsForeign(ask *model.Ask) bool {
+	if f.declaresBackup || ask.Preview || !ask.RemembersState {
 		return false
 	}
-	have, err := f.w.Disk.Open(c.path)
+	return f.w.BackupDir != "" && (f.w.ForbidsCopies == nil || !f.w.ForbidsCopies())
+}
+
+// add lists the foreign files that the change of one path destroys.
+func (s *foreignFiles) add(c *comparison, found *causes) error {
+	if !c.showsContent || c.have.Kind == disk.Missing || !s.keepsForeign(s.ask) {
+		return nil
+	}
+	if s.written == nil {
+		s.written, s.mayHaveReplaced = parseWritten(s.ask.LastState), s.wasTreeInForeignDirectory()
+	}
+	if c.have.Kind == disk.Directory {
+		return s.addDirectory(c.path)
+	}
+	isSameTree := found != nil && found.sameTree
+	if hasData(c.have) && !s.isExempt(c, isSameTree) {
+		s.paths = append(s.paths, c.path)
+	}
+	return nil
+}
+
+// wasTreeInForeignDirectory reports whether the last apply copied a tree into a directory that settle has not created.
+func (s *foreignFiles) wasTreeInForeignDirectory() bool {
+	last := s.parseLastState(s.w.Key(false), s.ask.LastState)
+	return last != nil && last.summed == sumTree && s.findRecorded(s.path) == ""
+}
+
+func (s *foreignFiles) findRecorded(path string) string {
+	if s.ask.Proof == nil {
+		return ""
+	}
+	return s.ask.Proof(model.PathObject(path))
+}
+
+func hasData(have disk.State) bool { return have.Kind == disk.Regular && have.Size > 0 }
+
+// addDirectory lists a directory that has a foreign file, with all entries but settle's own files.
+func (s *foreignFiles) addDirectory(dir string) error {
+	below, _, err := s.w.Disk.Contents(dir, math.MaxInt)
+	if err != nil {
+		return err
+	}
+	paths, hasForeign := []string{dir}, false
+	for _, path := range below {
+		have, err := s.w.Disk.Look(path)
+		if err != nil {
+			return err
+		}
+		if hasData(have) && s.isExempt(&comparison{desired: desired{path: path}, have: have, remove: true}, false) {
+			continue
+		}
+		paths, hasForeign = append(paths, path), hasForeign || hasData(have)
+	}
+	if hasForeign {
+		s.paths = append(s.paths, paths...)
+	}
+	return nil
+}
+
+// isExempt reports whether settle has written the file, or the file has held a secret. isSameTree is causes.sameTree.
+func (s *foreignFiles) isExempt(c *comparison, isSameTree bool) bool {
+	recorded := s.findRecorded(c.path)
+	switch {
+	case heldSecret(recorded):
+		return true
+	case c.path == s.path:
+		return s.hasOwnSecretMark() || s.matchesLastState(c) || s.matchesProof(c, recorded)
+	case recorded == "" && s.lacksWritten(s.ask.LastState):
+		// If the source is the same, someone else has made the difference.
+		return s.hasOwnSecretMark() || s.mayHaveReplaced && !isSameTree && !c.remove
+	}
+	switch listed := s.written.find(s.file, c.path); listed {
+	case writtenSecret:
+		return true
+	case writtenLarge:
+		return c.have.Size > sumBytes && !c.remove
+	default:
+		return s.matchesProof(c, listed) || s.matchesProof(c, recorded)
+	}
+}
+
+// hasOwnSecretMark reports whether the last state has a secret mark that is about the resource's present path.
+func (s *foreignFiles) hasOwnSecretMark() bool {
+	state := s.ask.LastState
+	if !heldSecret(state) || strings.HasSuffix(state, inheritedMark) {
+		return false
+	}
+	return findPathSum(state) == "" || s.isAboutPath(state) // 0.10 stored some marks without a path
+}
+
+// matchesLastState compares the resource's own file with the digest in its last state. A file above sumBytes has no
+// digest, and counts as settle's if the resource goes on managing its content.
+func (s *foreignFiles) matchesLastState(c *comparison) bool {
+	key := s.w.Key(false)
+	last := s.parseLastState(key, s.ask.LastState)
+	switch {
+	case last == nil || last.kind != disk.Regular:
+		return false
+	case last.summed == sumURL && c.haveSum.Hex != "":
+		return last.sum == s.sumText(key, sumURL, c.haveSum.String())
+	case c.have.Size > sumBytes:
+		return last.sum == "" && c.hasContent()
+	}
+	have, err := s.w.Disk.Open(c.path)
 	if err != nil {
 		return false
 	}
 	defer have.Close()
-	sum, err := f.sumReader(key, last.summed, have)
-	return err == nil && sum == last.sum
+	if last.summed == sumURL {
+		digest, err := kit.Digest(have)
+		return err == nil && last.sum == s.sumText(key, sumURL, "sha256:"+digest)
+	}
+	sum, err := s.sumReader(key, last.summed, have)
+	return err == nil && last.sum != "" && sum == last.sum
 }
 
-// matchesProof compares the file with its ownership record, which a renamed resource and a file of a copied tree have too.
-func (f *file) matchesProof(c *comparison, ask *model.Ask) bool {
-	if ask.Proof == nil {
-		return false
-	}
-	recorded := ask.Proof(model.PathObject(c.path))
-	if recorded == "" {
-		return false
-	}
-	now := f.proveInPlace(&comparison{desired: c.desired})
-	return now != "" && strings.HasPrefix(recorded, now) // the record may end with the mark of a secret
+// matchesProof reports whether the fingerprint of the file begins with proof, which may be "".
+func (f *file) matchesProof(c *comparison, proof string) bool {
+	return proof != "" && strings.HasPrefix(f.proveInPlace(&comparison{desired: c.desired}), proof)
 }
 
-// explainNoCopy returns why a foreign file must not go to the backup, or "".
-func (f *file) explainNoCopy(c *comparison, lastState string, hasState bool) string {
-	switch {
-	case !hasState || f.w.BackupDir == "":
-		return "the run has no state"
-	case c.sensitive:
-		return "the resource has sensitive: true"
-	case heldSecret(lastState) && !strings.HasSuffix(lastState, inheritedMark):
-		return "the file contained a secret"
-	case f.w.ForbidsCopies != nil && f.w.ForbidsCopies():
-		return "the run has undo: never"
-	}
-	return ""
+// verifiesFirst reports whether the new file may still be rejected by `validate` or `checksum`. The backup then waits for
+// the result, so that a resource that keeps failing does not add a copy in every run.
+func (f *file) verifiesFirst() bool {
+	return !f.inPlace && (f.download != nil || len(f.validator.Words) > 0)
 }
 
-// addForeign adds a foreign file that the change replaces to s. A plan gets a note if the apply will keep no copy.
-func (f *file) addForeign(s *summary, c *comparison, ask *model.Ask) {
-	if !f.replacesForeign(c, ask) {
-		return
+// backUpForeign backs up the files that Check has listed, once. If isRemoval is set, it may move them.
+func (f *file) backUpForeign(isRemoval bool, effect *model.Effect) error {
+	if err := f.w.env.BackUpForeign(f.foreign, isRemoval, effect); err != nil {
+		return err
 	}
-	s.foreign = append(s.foreign, c.path)
-	if reason := f.explainNoCopy(c, ask.LastState, true); ask.Preview && reason != "" {
-		s.notes = append(s.notes, "it will replace the file "+c.path+", and no copy will be kept"+endNoCopyNote(reason))
-	}
+	f.foreign = nil
+	return nil
 }
 
-// replaceForeign is replace for a foreign file. A missing backup never fails the resource.
-func (f *file) replaceForeign(ctx context.Context, c *comparison, stage model.Stage, effect *model.Effect) error {
-	reason := f.explainNoCopy(c, stage.LastState, stage.RemembersState)
-	if reason == "" {
-		if err := f.w.env.BackUp(c.path, effect); err != nil {
-			reason = "copying failed (" + err.Error() + ")"
+// newReady returns the function that runs between writing the new file and renaming it, or nil.
+func (f *file) newReady(ctx context.Context, effect *model.Effect) func(path string) error {
+	validate := f.validator.Ready(ctx, effect)
+	if len(f.foreign) == 0 {
+		return validate
+	}
+	return func(path string) error {
+		if validate != nil {
+			if err := validate(path); err != nil {
+				return err
+			}
 		}
+		return f.backUpForeign(false, effect)
 	}
-	err := f.replace(ctx, c, stage, effect)
-	if now, _ := f.w.Disk.Look(c.path); reason != "" && now.Kind != disk.Regular {
-		note := "it has replaced the file " + c.path + ", and no copy was kept" + endNoCopyNote(reason)
-		effect.Notes, effect.Alerts = append(effect.Notes, note), append(effect.Alerts, note)
-	}
-	return err
-}
-
-// endNoCopyNote returns the end that the notes of a plan and of an apply share.
-func endNoCopyNote(reason string) string {
-	return " in the backup, because " + reason + "; backup: false silences this note"
 }

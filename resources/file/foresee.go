@@ -42,8 +42,10 @@ func (f *file) foreseeContent(ask model.Ask, outcome model.Outcome, d *model.Dec
 		return true
 	}
 	var after string
+	var declared desired
 	before, err := outcome.Content()
 	err = cmp.Or(err, f.visit(ask.Ahead, func(p desired) (err error) {
+		declared = p
 		after, err = f.readLater(p)()
 		return err
 	}))
@@ -55,7 +57,9 @@ func (f *file) foreseeContent(ask model.Ask, outcome model.Outcome, d *model.Dec
 		d.Leaves = []model.Outcome{{Object: outcome.Object, Content: func() (string, error) { return after, nil }}}
 		if d.Diff = kit.Hidden; !f.sensitive {
 			d.Diff = kit.Differ{Redact: f.w.Redact, HeldSecret: heldSecretAt(&ask, f.path)}.Unified(f.path, f.path, before, after)
+			d.ShownDiff = f.hidePrivate(d.Diff, f.path, &declared, outcome.Private)
 		}
+		d.Leaves[0].Private = outcome.Private || declared.hasPrivateSource
 	}
 	return true
 }
@@ -131,7 +135,7 @@ func (f *file) outcome(c *comparison) model.Outcome {
 		}
 		o.Unknown, o.Content = err != nil || size > kit.MaxEdit, f.readLater(c.desired)
 	}
-	o.Private = c.isPrivate()
+	o.Private = c.isPrivate() || c.showsContent && c.hasPrivateSource
 	return o
 }
 
@@ -155,7 +159,7 @@ func (c *comparison) isPrivate() bool {
 		return false
 	}
 	mode := c.newFile(false).Mode
-	return c.sensitive || mode != nil && kit.IsPrivate(*mode) || c.have.Kind == disk.Regular && kit.IsPrivate(c.have.Mode)
+	return c.sensitive || mode != nil && kit.IsPrivate(*mode) || c.wasPrivate()
 }
 
 // readLater returns a function that reads the declared content lazily, because it is rarely needed.

@@ -260,11 +260,15 @@ func (t *treeAttribute) describe(d model.Decision, found strays) model.Decision 
 	}
 	d.Act, d.Action, d.Reason = true, model.ActionChange, reason
 	d.Causes = append(d.Causes, model.Cause{Kind: model.CauseDiffers, Object: model.PathObject(f.path), Property: "recurse_" + t.name, To: to})
+	start := len(d.Diff)
 	for _, path := range paths[:min(len(paths), listed)] {
 		d.Diff += "~ " + strings.Trim(strconv.Quote(path), `"`) + found.changes[path] + "\n"
 	}
 	if len(paths) > listed {
 		d.Diff += fmt.Sprintf("… and %d more\n", len(paths)-listed)
+	}
+	if d.ShownDiff != "" {
+		d.ShownDiff += d.Diff[start:]
 	}
 	return d
 }

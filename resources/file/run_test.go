@@ -17,9 +17,9 @@ import (
 
 func TestPlanAndApplyShowTheSameDiff(t *testing.T) {
 	for _, tt := range []struct{ properties, want string }{
-		{`content: "new\n"`, "--- DIR/path\n+++ DIR/path\n@@ -1 +1 @@\n-old\n+new\n"},
+		{`content: "new\n"`, "--- DIR/path\n+++ DIR/path\n@@ -1 +1 @@\n-***\n+new\n"},
 		{`content: "old\n", mode: "0644"`, ""},
-		{`ensure: absent`, "--- DIR/path\n+++ /dev/null\n@@ -1 +0,0 @@\n-old\n"},
+		{`ensure: absent`, "--- DIR/path\n+++ /dev/null\n@@ -1 +0,0 @@\n-***\n"},
 		{`ensure: link, target: x`, ""},
 		{`content: "new\n", sensitive: true`, "***"},
 	} {
@@ -156,7 +156,7 @@ func TestRecurseCopiesATree(t *testing.T) {
 	if got, want := shown(&o, dir), "would_run: app.conf: content differs; conf.d: missing; and 3 more"; got != want {
 		t.Errorf("plan: %s\nwant: %s", got, want)
 	}
-	if want := "-old\n+app\n--- /dev/null\n+++ DIR/path/conf.d/a\n@@ -0,0 +1 @@\n+a\n"; !strings.Contains(strings.ReplaceAll(o.Diff, dir, "DIR"), want) {
+	if want := "not shown: other users cannot read its source\n--- /dev/null\n+++ DIR/path/conf.d/a\n@@ -0,0 +1 @@\n+a\n"; !strings.Contains(strings.ReplaceAll(o.Diff, dir, "DIR"), want) {
 		t.Errorf("diff: %s", o.Diff)
 	}
 	one(t, dir, `source: src, recurse: true`, engine.Apply)

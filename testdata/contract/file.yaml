@@ -10,7 +10,7 @@
   drift: chmod 600 app/site
   pruned: test ! -e app
   then:
-    - {do: sed -i s/port=80/port=81/ settle.yaml, shows: [-port=80, +port=81], verify: grep -x port=81 app/enabled}
+    - {do: sed -i s/port=80/port=81/ settle.yaml, shows: ["-***", +port=81], verify: grep -x port=81 app/enabled}
 
 - name: a file that was there
   setup: echo old >motd

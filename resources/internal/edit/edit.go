@@ -57,8 +57,9 @@ type piece struct {
 	line      *textedit.Line // nil for a block
 	section   string         // set only for a line
 	header    header
-	text      string // the declared line, block or replacement
-	declared  string // the properties as written, for Reversal.Goal
+	text      string       // the declared line, block or replacement
+	value     kit.Declared // of the line or the block's content
+	declared  string       // the properties as written, for Reversal.Goal
 	selfDirs  model.SelfDirs
 	writer    kit.Writer
 	create    bool
@@ -101,6 +102,10 @@ var pathProperty = model.Property{
 func (e *Editor) decode(b *model.Body) (*piece, textedit.Place) {
 	p := &piece{editor: e, ref: b.Ref, pos: b.Pos, dir: b.Dir, writer: e.env.DecodeWriter(b), create: b.Bool("create"), sensitive: b.Bool("sensitive")}
 	p.selfDirs = b.Footprint.SelfDirs
+	p.value = kit.DecodeDeclared(b, b.Values["line"])
+	if b.Has("content") {
+		p.value = kit.DecodeDeclared(b, b.Values["content"])
+	}
 	switch {
 	case b.Has("path"):
 		p.path, _ = b.ResolvePath("path", b.Values["path"])
@@ -256,11 +261,19 @@ func (p *piece) Check(_ context.Context, ask model.Ask) (model.Decision, error) 
 }
 
 func (p *piece) decideChange(ask model.Ask, f kit.File, r textedit.Result) model.Decision {
-	secrecy := p.findSecrecy()
+	secrecy, isPrivate := p.findSecrecy(), f.Private
 	f.Private = f.Private || secrecy.isClosed
 	d := describe(p.ref.Type, f, r)
 	hidden := p.sensitive || strings.Contains(ask.LastState, hadSecret) && !p.containsSecret()
 	d.Diff = p.editor.diff(f, r.Text, hidden, secrecy.hasSecret)
+	if isPrivate {
+		d.ShownDiff = kit.HideReadLines(d.Diff, p.isReplacement())
+	}
+	if !f.Exists && p.createsPrivate() {
+		for i := range d.Leaves {
+			d.Leaves[i].Private = true
+		}
+	}
 	d.Obstacles, d.Reversal = p.writer.Obstacles(ask.Ahead, f), p.writer.Reversal(ask, f, hidden || secrecy.hasSecret)
 	if d.Reversal != nil {
 		d.Reversal.Goal = fmt.Sprintf("%x", sha256.Sum256([]byte(p.selfDirs.MakeRelative(p.path+"\x00"+p.text+p.declared))))
@@ -340,6 +353,7 @@ func (e *Editor) diff(f kit.File, after string, hidden, bare bool) string {
 func (p *piece) Run(ctx context.Context, stage model.Stage) (effect model.Effect, err error) {
 	var traces []model.Trace
 	var marks string
+	p.writer.HasSecret = p.createsPrivate()
 	err = p.writer.Edit(ctx, p.path, &effect, func(f kit.File) (string, error) {
 		r, err := p.edit(f)
 		marks = p.listMarks(r, stage.LastState)

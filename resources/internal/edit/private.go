@@ -11,17 +11,30 @@ import (
 type secrecy struct {
 	hasSecret bool // a line or block for the file contains a secret
 	isClosed  bool // a parent directory is not world-searchable
+
+	insertsSecret bool // a line or block is sensitive, or has a secret in an inserted value
 }
 
 // findSecrecy caches its result per file.
 func (p *piece) findSecrecy() secrecy {
 	found, ok := p.editor.secrecy.Load(p.resolved)
 	if !ok {
-		found = secrecy{slices.ContainsFunc(p.editor.pieces[p.resolved], (*piece).containsSecret), p.isInClosedDirectory()}
+		pieces := p.editor.pieces[p.resolved]
+		found = secrecy{
+			hasSecret: slices.ContainsFunc(pieces, (*piece).containsSecret), isClosed: p.isInClosedDirectory(),
+			insertsSecret: slices.ContainsFunc(pieces, (*piece).insertsSecret),
+		}
 		p.editor.secrecy.Store(p.resolved, found)
 	}
 	return found.(secrecy)
 }
+
+func (p *piece) insertsSecret() bool {
+	return p.sensitive || p.value.InsertsSecret(p.editor.env.Redact)
+}
+
+// createsPrivate reports whether a file that this edit creates gets mode 0600. A later edit may add the secret.
+func (p *piece) createsPrivate() bool { return p.create && p.findSecrecy().insertsSecret }
 
 // isInClosedDirectory reports whether a parent directory denies other users access to the file. Above the file's own
 // directory, directories that also contain the manifest are ignored, because projects often live in a private home.

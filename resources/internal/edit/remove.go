@@ -207,6 +207,7 @@ func (r *removal) Check(_ context.Context, ask model.Ask) (model.Decision, error
 	}
 	d, hidden := describe(r.noun, f, result), strings.Contains(r.marks, hadSecret)
 	d.Diff, d.Obstacles = r.editor.diff(f, result.Text, hidden, true), r.writer.Obstacles(ask.Ahead, f)
+	d.ShownDiff = f.HidePrivate(d.Diff)
 	d.Reversal = r.writer.Reversal(ask, f, hidden)
 	return d, nil
 }

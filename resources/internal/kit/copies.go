@@ -95,16 +95,38 @@ func (e *Env) countRecordLinks(path string) (count int) {
 	return count
 }
 
-// linkBack restores a removed file from its saved hard link, which needs no free space, and reports whether it did. It
-// declines if the backup has a link too, because a later write would then modify the backup.
+// linkBack restores a removed file from its saved hard link, which needs no free space, and reports whether it did. If
+// a backup has the file too, the file leaves that backup, because a later write would otherwise modify the backup.
 func (r *pathReturn) linkBack(want rights) (done bool, err error) {
 	from := filepath.Join(r.Dir, r.was.Copy)
 	kept, _ := r.env.Disk.Look(from) // on error, the caller falls back to copying, which reports it
-	if kept.Names != 1 || readRights(kept) != want {
+	inBackup, names := r.env.findBackupLink(r.Name, from), 1
+	if inBackup != "" {
+		names++
+	}
+	if kept.Names != names || readRights(kept) != want {
 		return false, nil
 	}
 	if err := r.writeContent(io.Discard); err != nil {
 		return false, err
 	}
-	return files.LinkBack(from, r.Name)
+	if done, err = files.LinkBack(from, r.Name); !done || err != nil || inBackup == "" {
+		return done, err
+	}
+	return true, errors.Join(os.Remove(inBackup), syncDirectory(filepath.Dir(inBackup)))
+}
+
+// findBackupLink returns the copy of path in the backup of any run that is a hard link to the file at link, or "".
+func (e *Env) findBackupLink(path, link string) string {
+	if e.BackupDir == "" {
+		return ""
+	}
+	parent := filepath.Dir(e.BackupDir)
+	runs, _ := os.ReadDir(parent) // without backups, there is no link
+	for _, run := range runs {
+		if saved := filepath.Join(parent, run.Name(), path); files.AreLinked(saved, link) {
+			return saved
+		}
+	}
+	return ""
 }

@@ -32,6 +32,9 @@ func (e *Env) ProveFile(path, digest string, hasSecret bool) string {
 	return proof
 }
 
+// ProvesSecret reports whether a fingerprint from ProveFile is that of a file with a secret.
+func ProvesSecret(proof string) bool { return strings.HasSuffix(proof, secretMark) }
+
 // ProveLink is like ProveFile, for a symlink.
 func (e *Env) ProveLink(path, target string) string { return e.Sum("link", path, target) }
 
@@ -87,6 +90,9 @@ func (r *removal) Check(_ context.Context, ask model.Ask) (model.Decision, error
 	}
 	if v.Kind == disk.Regular {
 		d.Diff = r.env.DiffRemoval(File{Path: r.Name, Exists: true, Text: v.text}, v.hasSecret)
+		if IsPrivate(v.Mode) {
+			d.ShownDiff = HideReadLines(d.Diff, false)
+		}
 	}
 	if err := r.env.Disk.Obstacle(r.Name); err != nil {
 		d.Obstacles = []error{err}

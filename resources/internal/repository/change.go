@@ -154,7 +154,8 @@ func (r *repository) Check(ctx context.Context, ask model.Ask) (model.Decision, 
 		return d, nil
 	}
 	d.Reason = ""
-	d.Act, d.Action, d.Diff = true, model.ActionChange, r.diff(s)
+	d.Act, d.Action, d.Diff = true, model.ActionChange, r.diff(s, false)
+	d.ShownDiff = r.diff(s, true)
 	trace := model.Trace{Object: object, How: model.TraceChanged, Proof: r.prove(s.manager, s.source.wanted)}
 	switch {
 	case r.absent:
@@ -242,20 +243,22 @@ func listOutcomes(s state) (outcomes []model.Outcome) {
 	return outcomes
 }
 
-// diff shows the source line by line, and keys by their fingerprints.
-func (r *repository) diff(s state) string {
+// diff shows the source line by line, and keys by their fingerprints. isShown hides what it reads from a private file.
+func (r *repository) diff(s state, isShown bool) string {
 	if r.sensitive {
 		return kit.Hidden
 	}
-	text := r.Diff(s.source.File, s.source.wanted, false)
-	if s.source.wanted == "" {
-		text = r.DiffRemoval(s.source.File, false)
+	compare := func(f kit.File, wanted string) string {
+		diff := r.Diff(f, wanted, false)
+		if wanted == "" {
+			diff = r.DiffRemoval(f, false)
+		}
+		if isShown {
+			return f.HidePrivate(diff)
+		}
+		return diff
 	}
-	if s.pin.wanted != "" {
-		text += r.Diff(s.pin.File, s.pin.wanted, false)
-	} else if s.pin.Exists {
-		text += r.DiffRemoval(s.pin.File, false)
-	}
+	text := compare(s.source.File, s.source.wanted) + compare(s.pin.File, s.pin.wanted)
 	if s.downloads || s.keyring.isDue() && s.keyring.Text != s.keyring.wanted {
 		for _, old := range listFingerprints(s.keyring.Text) {
 			text += "- key " + old + "\n"

@@ -146,7 +146,8 @@ func (r *listed) Check(_ context.Context, ask model.Ask) (model.Decision, error)
 		d.Reversal = &model.Reversal{}
 	}
 	for _, f := range due {
-		d.Diff += model.WithoutContext(r.Diff(f.File, f.wanted, false)) // another line may have a password
+		diff := model.WithoutContext(r.Diff(f.File, f.wanted, false)) // another line may have a password
+		d.Diff, d.ShownDiff = d.Diff+diff, d.ShownDiff+f.HidePrivate(diff)
 		if r.isRemoved(f) {
 			d.Leaves = append(d.Leaves, model.Outcome{Object: model.PathObject(f.Path), Absent: true})
 		} else {

@@ -1,0 +1,143 @@
+package archive
+
+import (
+	"io/fs"
+	"net/url"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/disk"
+	"github.com/settle-cm/settle/resources/internal/kit"
+)
+
+// A foreign file is a regular file that settle has not downloaded or unpacked. It goes to the backup before the archive
+// replaces or removes it. Unpacked files have no digests, so a file counts as foreign if it was modified after the last
+// unpacking, or if that unpacking had no such top-level entry.
+
+// neverUnpacked is lastState.unpackedAt for a tree that was there before settle.
+const neverUnpacked = 1
+
+// keepsBackups reports whether this run copies any file.
+func (t *attempt) keepsBackups() bool {
+	if t.backup != nil {
+		return *t.backup
+	}
+	isForbidden := t.ForbidsCopies != nil && t.ForbidsCopies()
+	return t.stage.RemembersState && t.BackupDir != "" && !isForbidden
+}
+
+func (t *attempt) backUp(paths []string, isRemoval bool) error {
+	if len(paths) > 0 && t.BackupDir == "" {
+		return kit.ErrNoBackup
+	}
+	env := kit.Env{Disk: t.Disk, StateDir: t.StateDir, BackupDir: t.BackupDir}
+	return env.BackUpForeign(paths, isRemoval, &t.effect)
+}
+
+// backUpKept backs up the file at path, if it is foreign or the resource has `backup: true`.
+func (t *attempt) backUpKept(isRemoval bool) error {
+	v := &t.view
+	if v.kept.Kind != disk.Regular || v.kept.Size == 0 || !t.keepsBackups() {
+		return nil
+	}
+	if t.backup == nil && (v.hasKnownFile(t.path) || t.heldSecret(t.path)) {
+		return nil
+	}
+	return t.backUp([]string{t.path}, isRemoval)
+}
+
+// hasKnownFile reports whether the file at path is the archive of the last run.
+func (v *view) hasKnownFile(path string) bool {
+	if v.last == nil {
+		return false
+	}
+	return v.last.version == fileVersion(path, v.kept) || v.keptSum != "" && v.keptSum == v.last.kept
+}
+
+// heldSecret reports whether another resource has created the file with a secret.
+func (a *archive) heldSecret(path string) bool {
+	return a.findProof != nil && kit.ProvesSecret(a.findProof(model.PathObject(path)))
+}
+
+// backUpTree backs up the files that the staged tree replaces by other content, or that `purge` removes. names are the
+// entries of the archive.
+func (t *attempt) backUpTree(staged *os.Root, names []string) (err error) {
+	if t.view.tree.Kind != disk.Directory || !t.keepsBackups() {
+		return nil
+	}
+	if t.purge {
+		if names, err = t.listTree(&t.view); err != nil {
+			return err
+		}
+	}
+	last := t.readLastUnpacking()
+	var paths []string
+	for _, name := range names {
+		path := filepath.Join(t.view.into, name)
+		info, err := os.Lstat(path)
+		if err != nil || !hasData(info) || t.isExempt(last, name, info) {
+			continue
+		}
+		if !t.isStaged(staged, name, info.Size()) {
+			paths = append(paths, path)
+		}
+	}
+	return t.backUp(paths, false)
+}
+
+func hasData(info fs.FileInfo) bool { return info.Mode().IsRegular() && info.Size() > 0 }
+
+// lastUnpacking is what the last state says about the files in the extraction directory.
+type lastUnpacking struct {
+	at      int64           // as lastState.unpackedAt
+	entries map[string]bool // as lastState.entries; empty if they are unknown
+}
+
+// readLastUnpacking returns nil if settle has not unpacked into the directory in this way before.
+func (t *attempt) readLastUnpacking() *lastUnpacking {
+	l := t.view.last
+	if l == nil || l.unpacked == "" || l.place != t.placeTag() {
+		return nil
+	}
+	last := &lastUnpacking{at: l.unpackedAt, entries: map[string]bool{}}
+	for _, word := range l.entries {
+		last.entries[word] = true
+	}
+	return last
+}
+
+// isExempt reports whether a file of the extraction directory needs no backup. last may be nil.
+func (t *attempt) isExempt(last *lastUnpacking, name string, info fs.FileInfo) bool {
+	switch {
+	case t.backup != nil:
+		return false
+	case t.heldSecret(filepath.Join(t.extract, name)):
+		return true
+	case last == nil, last.at != 0 && info.ModTime().UnixNano() > last.at:
+		return false
+	}
+	top, _, _ := strings.Cut(name, "/")
+	return len(last.entries) == 0 || last.entries[url.PathEscape(top)] || last.entries[hiddenMark+fingerprint(top)]
+}
+
+// isStaged reports whether the staged tree has the same content under name.
+func (t *attempt) isStaged(staged *os.Root, name string, size int64) bool {
+	if info, err := staged.Lstat(name); err != nil || !info.Mode().IsRegular() || info.Size() != size {
+		return false
+	}
+	next, err := staged.Open(name)
+	if err != nil {
+		return false
+	}
+	defer next.Close()
+	have, err := t.Disk.Open(filepath.Join(t.view.into, name))
+	if err != nil {
+		return false
+	}
+	defer have.Close()
+	want, errNext := kit.Digest(next)
+	got, errHave := kit.Digest(have)
+	return errNext == nil && errHave == nil && want == got
+}

@@ -1,0 +1,117 @@
+package file
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/disk"
+)
+
+// Only a file that settle has created has an ownership record with a fingerprint. So the last state of a tree lists the
+// other files that the tree has written. Without that list, each release would back up the previous release.
+
+// writtenFiles maps the sum of a path to the start of its fingerprint, to writtenSecret or to writtenLarge.
+type writtenFiles map[string]string
+
+const (
+	writtenMark   = " written=" // begins the list in a last state; an empty list has it too
+	writtenSecret = "!"         // the file has a secret
+	writtenLarge  = "?"         // the file is too large for a digest
+	writtenLen    = 8           // characters of a fingerprint that are kept
+)
+
+// isAboutPath reports whether a last state was stored for the resource's present path.
+func (f *file) isAboutPath(state string) bool {
+	key := f.w.Key(false)
+	return key != nil && findPathSum(state) == f.sumPath(key)
+}
+
+// lacksWritten reports whether the resource has a last state without a list, as up to 0.11.
+func (f *file) lacksWritten(state string) bool {
+	const maxStart = 128 // the list begins within these bytes, so that a call for each file stays cheap
+	return state != "" && !strings.Contains(state[:min(len(state), maxStart)], writtenMark) && f.isAboutPath(state)
+}
+
+func parseWritten(state string) writtenFiles {
+	written := writtenFiles{}
+	_, list, _ := strings.Cut(state, writtenMark)
+	list, _, _ = strings.Cut(list, " ")
+	for entry := range strings.SplitSeq(list, ",") {
+		if path, proof, ok := strings.Cut(entry, ":"); ok {
+			written[path] = proof
+		}
+	}
+	return written
+}
+
+// find returns the entry for a path, or "".
+func (w writtenFiles) find(f *file, path string) string {
+	if len(w) == 0 {
+		return ""
+	}
+	return w[sumPathOf(path, f.w.Key(false))]
+}
+
+// writtenList builds the list during the Run of a tree. A nil writtenList does nothing.
+type writtenList struct {
+	*file
+	previous, next writtenFiles
+	listsAll       bool // the last state has no list, so an unchanged file may be settle's too
+}
+
+func (f *file) newWrittenList(stage model.Stage) *writtenList {
+	if !f.recurse || !stage.RemembersState || f.w.Key(true) == nil {
+		return nil
+	}
+	state := stage.LastState
+	return &writtenList{file: f, previous: parseWritten(state), next: writtenFiles{}, listsAll: f.lacksWritten(state)}
+}
+
+// add notes a path that Run makes as declared.
+func (l *writtenList) add(c *comparison) {
+	if l == nil || c.kind != disk.Regular {
+		return
+	}
+	entry := l.previous.find(l.file, c.path)
+	switch {
+	case c.keepsContent && !c.showsContent: // `replace: false`: the content may be anybody's
+	case c.sensitive:
+		entry = writtenSecret
+	case l.findProof != nil && l.findProof(model.PathObject(c.path)) != "":
+		return
+	case c.showsContent || l.listsAll:
+		entry = shortenProof(l.prove(c))
+	case l.copiesSecret(c):
+		entry = writtenSecret
+	}
+	if entry != "" {
+		l.next[sumPathOf(c.path, l.w.Key(false))] = entry
+	}
+}
+
+func shortenProof(proof string) string {
+	switch {
+	case proof == "":
+		return writtenLarge
+	case heldSecret(proof):
+		return writtenSecret
+	}
+	return proof[:writtenLen]
+}
+
+// appendTo returns a last state with the list. state is "" if the tree has no digest.
+func (l *writtenList) appendTo(state string) string {
+	if l == nil {
+		return state
+	}
+	if state == "" {
+		state = l.sumPath(l.w.Key(false))
+	}
+	entries := make([]string, 0, len(l.next))
+	for _, path := range slices.Sorted(maps.Keys(l.next)) {
+		entries = append(entries, path+":"+l.next[path])
+	}
+	return state + writtenMark + strings.Join(entries, ",")
+}
