@@ -20,7 +20,8 @@ func TestLostOutputLastsUntilTheCommandRunsAgain(t *testing.T) {
 		"forget":              {model.Record{Kind: model.RecordForget, ID: id}, false},
 		"forget of all":       {model.Record{Kind: model.RecordForget}, false},
 	} {
-		records := []model.Record{{Kind: model.RecordEnded, ID: id, End: model.EndChanged, IsOutputLost: true}, test.next}
+		lost := model.Record{Kind: model.RecordEnded, ID: id, End: model.EndChanged, IsOutputLost: true}
+		records := []model.Record{lost, test.next}
 		for _, journal := range [][]model.Record{records, model.Compact(records, "")} {
 			if memory := model.Replay(journal); memory.HasLostOutput(command) != test.isLost {
 				t.Errorf("after %s: want %t for %+v", name, test.isLost, journal)

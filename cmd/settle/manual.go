@@ -48,7 +48,7 @@ var environmentVariables = []manpage.Entry{
 	{Name: "HTTPS_PROXY", Meaning: "the proxy for settle's downloads, and for the system's own programs such as apt-get; likewise HTTP_PROXY and NO_PROXY, in upper or lower case"},
 	{Name: "SETTLE_STREAM", Meaning: "true or 1: print the output of commands while they run, as --stream does"},
 	{Name: "CI", Meaning: "any value but false, 0 and the empty string: write the log of a CI job, and warn when a manifest with subscribers has no state, as with --ci github and gitlab"},
-	{Name: "GITHUB_ACTIONS", Meaning: "true: write output for GitHub Actions, unless --ci is given; settle then reads GITHUB_WORKSPACE, GITHUB_OUTPUT and GITHUB_STEP_SUMMARY. With any --ci, GITHUB_SERVER_URL, GITHUB_REPOSITORY and GITHUB_WORKSPACE identify the project and its checkout"},
+	{Name: "GITHUB_ACTIONS", Meaning: "true: write output for GitHub Actions, unless --ci is given; settle then reads GITHUB_RUN_ID, GITHUB_WORKSPACE, GITHUB_OUTPUT and GITHUB_STEP_SUMMARY. With any --ci, GITHUB_SERVER_URL, GITHUB_REPOSITORY and GITHUB_WORKSPACE identify the project and its checkout"},
 	{Name: "GITLAB_CI", Meaning: "true: write output for GitLab, unless --ci is given. With any --ci, CI_SERVER_URL, CI_PROJECT_PATH and CI_PROJECT_DIR identify the project and its checkout"},
 	{Name: "TF_BUILD", Meaning: "any value but false, 0 and the empty string: as CI, and escape the logging commands of Azure Pipelines, unless --ci is none; likewise TEAMCITY_VERSION for TeamCity"},
 	{Name: "JENKINS_URL", Meaning: "any value but false, 0 and the empty string: start no command for three seconds after TERM has ended one, as on GitLab; likewise JENKINS_HOME"},

@@ -36,7 +36,8 @@ func (a *app) directTaskOutput(o *publish.Options, call *task.Call) {
 }
 
 // classifyStdout returns whether standard output is a log or redirected. A runner gives a step two pipes, and a
-// pipeline inside the step replaces only the first. With --ci none, inCI is false, but the pipe may still be a runner's.
+// pipeline inside the step replaces only the first. With --ci none, inCI is false, but the pipe may still be
+// a runner's.
 func classifyStdout(inCI bool) joblog.Target {
 	stdout, _ := os.Stdout.Stat() // SameFile is false for nil
 	null, _ := os.Stat(os.DevNull)

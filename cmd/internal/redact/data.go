@@ -8,11 +8,16 @@ import (
 )
 
 // idFields are the fields with ids and tags of resources. These are not redacted, because programs pass them back.
-var idFields = []string{"ID", "Alias", "Edges", "Failed", "Owed", "Cleanups", "Repaired", "By", "Worse", "NotAsked", "Tags", "Instances"}
+var idFields = []string{
+	"ID", "Alias", "Edges", "Failed", "Owed", "Cleanups", "Repaired", "By", "Worse", "NotAsked", "Tags", "Instances",
+}
 
 // hasIDs reports whether a field has only ids or tags.
 func hasIDs(field reflect.StructField) bool {
-	return slices.Contains(idFields, field.Name) || field.Name == "Resources" && field.Type == reflect.TypeFor[[]string]()
+	if field.Name == "Resources" { // elsewhere it has whole results
+		return field.Type == reflect.TypeFor[[]string]()
+	}
+	return slices.Contains(idFields, field.Name)
 }
 
 // RedactData redacts, in place, the reports and all other exported strings that can be reached from pointer. A command

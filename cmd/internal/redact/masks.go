@@ -7,8 +7,8 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// maskCommand matches the GitHub Actions workflow command that marks the rest of its line as a secret. The runner accepts
-// two forms, in any case, and ignores properties after the name.
+// maskCommand matches the GitHub Actions workflow command that marks the rest of its line as a secret. The runner
+// accepts two forms, in any case, and ignores properties after the name.
 var maskCommand = model.Pattern(`(?i)::add-mask(?: [^\r\n]*?)??::|##\[add-mask(?: [^\]\r\n]*)?\]`)
 
 // hasMaskName reports whether text has add-mask in any case. It is much faster than maskCommand.

@@ -57,6 +57,6 @@ func TestOnlyANamedInteractiveCommandGetsStandardOutput(t *testing.T) {
 - first: {command: echo dependency, interactive: true}
 - login: {command: 'echo "token $WORD"', interactive: true, unchanged: true, require: exec#first, environment: {WORD: "${var.word}"}}`)
 	d.runs("settle task login >log")
-	d.sees("\ndependency", "exit=0")
+	d.sees("\ndependency", "has hidden a secret in its redirected output", "exit=1")
 	d.has("log", "token ***\n")
 }
