@@ -32,10 +32,13 @@ func MarkOrphan(backup, identity string) error {
 	return os.WriteFile(filepath.Join(backup, orphanMark), []byte(identity), 0o600)
 }
 
-// pruneAllBackups prunes the backups in the state and in the private directory. keep is as in Finish.
+// pruneAllBackups prunes the backups in the state and, if it travels, in the private directory. keep is as in Finish.
 func (j *Journal) pruneAllBackups(keep int) error {
 	err := j.pruneBackups(BackupDir(j.store.Dir, ""), keep)
-	if _, missing := os.Stat(LocatePrivate()); missing != nil || CheckPrivate() != nil {
+	if !j.store.Travels || CheckPrivate() != nil {
+		return err
+	}
+	if _, missing := os.Stat(LocatePrivate()); missing != nil { // also if the home is unusable
 		return err
 	}
 	return errors.Join(err, j.pruneBackups(ChooseBackupDir(j.store.Dir, "", true), keep), expirePrivate())

@@ -102,6 +102,21 @@ func mainCode(m *testing.M, folders []string) int {
 	return code
 }
 
+// RunIsolated runs the tests of a package that applies manifests in its own process, and returns the exit code. It moves the
+// private directory out of the user's home.
+func RunIsolated(m *testing.M) int {
+	dir, err := os.MkdirTemp("", "settletest")
+	if err == nil {
+		defer os.RemoveAll(dir)
+		err = os.Setenv("XDG_STATE_HOME", dir)
+	}
+	if err != nil {
+		fmt.Fprintf(os.Stderr, "make a directory for the tests: %v\n", err)
+		return 1
+	}
+	return m.Run()
+}
+
 // removePrivateDir removes the private directory from home. settle creates it if a test keeps its state in its project.
 func removePrivateDir(home string) {
 	_ = os.RemoveAll(filepath.Join(home, ".local/state/settle-private")) // the caller reports what is left

@@ -144,6 +144,7 @@ func (e *Editor) remove(noun string, left model.Leftover) model.Spec {
 	marker, _ := hex.DecodeString(stored) // encoded by prove, so valid
 	r.undo.Marker = string(marker)
 	r.undo.Section, r.writer.InPlace = strings.Contains(r.marks, madeSection), strings.Contains(r.marks, wasInPlace)
+	r.writer.BacksUpInState = !left.Own && !strings.Contains(r.marks, hadSecret)
 	e.findValidator(r, validator)
 	r.undo.IsOurs = func(section, text string) bool {
 		return (e.isRecorded(left, "", text) || section != "" && e.isRecorded(left, section, text)) && !e.declares(r.path, section, text)

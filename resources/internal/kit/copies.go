@@ -11,6 +11,7 @@ import (
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
 	"github.com/settle-cm/settle/providers/files"
+	"github.com/settle-cm/settle/providers/journal"
 )
 
 // keepLarge saves a large file in the undo directory dir, and sets the copy's name and digest in was. It uses a hard link
@@ -85,11 +86,12 @@ func (e *Env) MoveToBackup(path string, effect *model.Effect) (done bool, err er
 
 // countRecordLinks returns how many unfinished undo records have a hard link to the file at path.
 func (e *Env) countRecordLinks(path string) (count int) {
-	pattern := files.NameCopy("*/undo/*.open", PathSubject(path).Name)
-	copies, _ := fs.Glob(os.DirFS(e.StateDir), pattern) // the pattern is valid
-	for _, name := range copies {
-		if files.AreLinked(filepath.Join(e.StateDir, name), path) {
-			count++
+	for dir, records := range map[string]string{e.StateDir: "*/undo/*.open", journal.LocatePrivateUndo(""): "*"} {
+		copies, _ := fs.Glob(os.DirFS(dir), files.NameCopy(records, PathSubject(path).Name)) // the pattern is valid
+		for _, name := range copies {
+			if files.AreLinked(filepath.Join(dir, name), path) {
+				count++
+			}
 		}
 	}
 	return count
@@ -121,11 +123,12 @@ func (e *Env) findBackupLink(path, link string) string {
 	if e.BackupDir == "" {
 		return ""
 	}
-	parent := filepath.Dir(e.BackupDir)
-	runs, _ := os.ReadDir(parent) // without backups, there is no link
-	for _, run := range runs {
-		if saved := filepath.Join(parent, run.Name(), path); files.AreLinked(saved, link) {
-			return saved
+	for _, parent := range []string{filepath.Dir(e.LocateStateBackup()), journal.ChooseBackupDir(e.StateDir, "", true)} {
+		runs, _ := os.ReadDir(parent) // without backups, there is no link
+		for _, run := range runs {
+			if saved := filepath.Join(parent, run.Name(), path); files.AreLinked(saved, link) {
+				return saved
+			}
 		}
 	}
 	return ""

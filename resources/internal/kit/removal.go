@@ -256,6 +256,9 @@ func (r *removal) backUp(v *finding, effect *model.Effect) (isMoved bool, err er
 	if v.hasSecret && !r.Backup {
 		return false, nil
 	}
+	if r.Backup && !r.Own {
+		r.env = r.env.ForDeclaredBackup(r.Name, v.hasSecret) // putBack reads the copy from there too
+	}
 	if r.isAsJudged(v) {
 		isMoved, err = r.env.MoveToBackup(r.Name, effect)
 	}

@@ -35,6 +35,11 @@ func TestWhichChangesCanBeUndone(t *testing.T) {
 			declared: "password: new-word", get: "present password=old-word",
 			want: "HasSecret: true",
 		},
+		{
+			name:     "the new secret is not stored",
+			declared: "password: new-word", get: "present @differs=password @former=password=hash",
+			want: `"password":"hash"`, not: "new-word",
+		},
 		{name: "only a drift", get: "present @drift=old", want: "Lasting: it repairs a state", not: "Subjects"},
 		{name: "the script forbids an undo", get: "absent @lasting=migrates", want: "Lasting: migrates"},
 		{

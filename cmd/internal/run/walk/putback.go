@@ -6,6 +6,7 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/run/backup"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/providers/journal"
 )
 
 // An orphan is removed before a declared resource that needs its path, uid or gid. If that resource then fails, the machine
@@ -101,5 +102,8 @@ func (r *removal) restore(ctx context.Context) error {
 
 // backUpRecord saves an ownership record in the backup, so that settle restore restores it along with the file.
 func (w *Walk) backUpRecord(c *model.Creation) {
-	_ = backup.SaveRecord(w.opts.BackupDir, w.whole.Identity, c) // on error, a restored file is just not owned by settle
+	inState := journal.BackupDir(w.run.State().Dir, w.run.Report().Run) // has the copies for `backup: true`
+	for _, dir := range slices.Compact([]string{w.opts.BackupDir, inState}) {
+		_ = backup.SaveRecord(dir, w.whole.Identity, c) // on error, a restored file is just not owned by settle
+	}
 }
