@@ -28,7 +28,7 @@ func newHiddenFiles(ctx context.Context, top string) *hiddenFiles {
 // isWithheld reports whether a path, relative to top, stays on the controller. Only a name with a dot starts git.
 func (h *hiddenFiles) isWithheld(name string) bool {
 	base := path.Base(name)
-	if !strings.HasPrefix(base, ".") || strings.HasPrefix(base, ".settle") || base == ".gitignore" {
+	if !strings.HasPrefix(base, ".") || isExempt(base) {
 		return false
 	}
 	checkout := h.findCheckout(name)
@@ -36,6 +36,11 @@ func (h *hiddenFiles) isWithheld(name string) bool {
 		h.tracked[checkout] = h.listTracked(filepath.Join(h.top, checkout))
 	}
 	return !h.tracked[checkout][strings.TrimPrefix(name, checkout+"/")]
+}
+
+// isExempt reports whether a name with a leading dot is known to hold no secret.
+func isExempt(base string) bool {
+	return strings.HasPrefix(base, ".settle") || base == ".gitignore" || base == ".recipients"
 }
 
 // findCheckout returns the nearest nested checkout that contains name, or "." if there is none.
