@@ -19,6 +19,7 @@ var actionTests = map[string]func(*testing.T, *project){
 	"plan for another checkout":   testPlanThatDependsOnItsCheckout,
 	"plan races with apply":       testRacingPlanKeepsNewerState,
 	"plan in a pull request":      testPullRequestSeesNewerState,
+	"tags":                        testTagStartsFromAnOutdatedState,
 	"killed job":                  testKilledJobLosesNoRefresh,
 	"cancelled job":               testCancelledJobSavesItsState,
 	"read-only cache":             testFailedSaveIsReported,
@@ -122,6 +123,18 @@ func testEachPlanKeepsItsKey(t *testing.T, p *project) {
 	p.checkReloads(p.applyPlan("first").mustPass(), 1)
 	p.applyPlan("second").mustFail("exit status 69")
 	p.applyPlan("first").mustFail("exit status 69")
+}
+
+// The job of a tag cannot see what other tags have deployed. Its saved plan has the refresh too, and stays valid.
+func testTagStartsFromAnOutdatedState(t *testing.T, p *project) {
+	t.Helper()
+	tag := event{"push", `{"ref": "refs/tags/v2", "repository": {"default_branch": "main"}}`}
+	p.checkReloads(p.apply().mustPass(), 1)
+	p.shell("git -C /srv/repository tag v2") // act takes the ref from the checkout
+	p.savePlan(tag, "plan")
+	p.checkReloads(p.job(tag, settleStep("state-key: site, plan: /srv/ci/plan")).mustPass(), 1)
+	twice := p.job(tag, settleStep("state-key: site"), settleStep("state-key: site"))
+	p.checkReloads(twice.mustPass(), 1)
 }
 
 // An apply creates no key if the manifest has only commands, and `undo: never`.
