@@ -12,6 +12,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/run/undo"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/download"
+	"github.com/settle-cm/settle/model/secret"
 	"github.com/settle-cm/settle/providers/inputs"
 	"github.com/settle-cm/settle/providers/journal"
 )
@@ -58,7 +59,7 @@ func (c *forgetCommand) Validate() error {
 }
 
 func (c *forgetCommand) run(a *app) []exit.Ending {
-	path, ref := c.Manifest, c.What
+	path, ref := c.Manifest, secret.HideInID(c.What)
 	if c.All || c.Undo {
 		path, ref = c.What, ""
 	}

@@ -138,7 +138,7 @@ func (c *taskCommand) call(a *app, path string, words []string) []exit.Ending {
 	l := a.load(ctx, path, options)
 	j.Task, j.Keep = &task.Call{}, journal.KeepAsBefore
 	if l.Refused == nil {
-		ids, refused := findTasks(l.Whole, c.Names, path)
+		ids, refused := findTasks(l.Whole, hideCredentials(c.Names), path)
 		if refused == nil {
 			j.Task = task.New(ids, c.Force)
 			refused = j.Task.PassWords(ctx, l, words)
