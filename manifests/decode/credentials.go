@@ -42,7 +42,8 @@ func (d *decoder) rewriteNames(v *model.Value, hide func(string) string) {
 }
 
 func (d *decoder) addCredentials(v *model.Value) {
-	d.env.AddCommandCredentials(model.Fill(v.Text, v.Placeholders.Each(), func(p model.Placeholder) string { return p.Text }))
+	getText := func(p model.Placeholder) string { return p.Text }
+	d.env.AddCommandCredentials(model.Fill(v.Text, v.Placeholders.Each(), getText))
 	for i := range v.Items {
 		d.addCredentials(&v.Items[i])
 	}
