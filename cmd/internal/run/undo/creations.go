@@ -32,6 +32,22 @@ func (a *attempt) restoreCreations() (records []model.Record) {
 	return records
 }
 
+// restoreLastStates returns the journal records that reset the last states of the restored files. Without them, the next
+// apply would not recognize those files as settle's, and would back them up with their secrets.
+func (a *attempt) restoreLastStates() (records []model.Record) {
+	isSeen := map[string]bool{}
+	for _, s := range a.record.listSteps() {
+		if returned, _ := a.countRestored(s); returned == 0 || isSeen[s.ID] {
+			continue
+		}
+		if isSeen[s.ID] = true; s.LastState != "" {
+			last := model.Record{Kind: model.RecordLastState, Run: a.opts.RunID, ID: s.ID, LastState: s.LastState}
+			records = append(records, last)
+		}
+	}
+	return records
+}
+
 // listRestoredObjects returns the objects that the rollback has fully restored.
 func (a *attempt) listRestoredObjects() (objects []model.Object) {
 	isSubject, isBack := a.classifyTargets()
