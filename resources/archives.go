@@ -7,7 +7,6 @@ import (
 
 	"github.com/settle-cm/settle/providers/fetch"
 	"github.com/settle-cm/settle/providers/files"
-	"github.com/settle-cm/settle/providers/journal"
 	"github.com/settle-cm/settle/providers/unpack"
 	"github.com/settle-cm/settle/resources/archive"
 	"github.com/settle-cm/settle/resources/internal/accounts"
@@ -19,7 +18,7 @@ func archives(w World, purged, copies *sync.Map, treeOwners *kit.TreeOwners, uni
 	return archive.Options{
 		Disk: files.Disk(), Download: (&fetch.Client{Open: files.OpenSource}).Functions(), Format: unpack.Format,
 		UID: accounts.UID, GID: accounts.GID, StateDir: w.StateDir, Purged: purged, Copies: copies, TreeOwners: treeOwners, Redact: w.Redact,
-		BackupDir: journal.BackupDir(w.StateDir, w.Run), ForbidsCopies: w.ForbidsCopies,
+		BackupDir: w.backupDir(), ForbidsCopies: w.ForbidsCopies,
 		Stage: func(path string, purge bool) (archive.Staging, error) {
 			s, err := files.NewStaging(path, purge)
 			if err != nil {

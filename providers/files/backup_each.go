@@ -16,7 +16,8 @@ import (
 // faster.
 const maxSynced = 16
 
-// BackUpEach is like Backup for many entries, but copies a directory without its contents. It skips an entry that is gone.
+// BackUpEach is like Backup for many entries, but copies a directory without its contents. It skips an entry that is
+// gone.
 func BackUpEach(paths []string, dir string) error {
 	creatingDirs.Lock()
 	defer creatingDirs.Unlock()

@@ -12,9 +12,9 @@ import (
 	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
-// A foreign file is a regular file that settle has not downloaded or unpacked. It goes to the backup before the archive
-// replaces or removes it. Unpacked files have no digests, so a file counts as foreign if it was modified after the last
-// unpacking, or if that unpacking had no such top-level entry.
+// A foreign file is a regular file that settle has not downloaded or unpacked. It goes to the backup before the
+// archive replaces or removes it. Unpacked files have no digests, so a file counts as foreign if it was modified
+// after the last unpacking, or if that unpacking had no such top-level entry.
 
 // neverUnpacked is lastState.unpackedAt for a tree that was there before settle.
 const neverUnpacked = 1
@@ -32,8 +32,28 @@ func (t *attempt) backUp(paths []string, isRemoval bool) error {
 	if len(paths) > 0 && t.BackupDir == "" {
 		return kit.ErrNoBackup
 	}
-	env := kit.Env{Disk: t.Disk, StateDir: t.StateDir, BackupDir: t.BackupDir}
-	return env.BackUpForeign(paths, isRemoval, &t.effect)
+	env := &kit.Env{Disk: t.Disk, Redact: t.Redact, StateDir: t.StateDir, BackupDir: t.BackupDir}
+	var usual, declared []string
+	declaredEnv := env
+	for _, path := range paths {
+		if own := t.chooseEnv(env, path); own != env {
+			declaredEnv, declared = own, append(declared, path)
+		} else {
+			usual = append(usual, path)
+		}
+	}
+	if err := env.BackUpForeign(usual, isRemoval, &t.effect); err != nil {
+		return err
+	}
+	return declaredEnv.BackUpForeign(declared, isRemoval, &t.effect)
+}
+
+// chooseEnv returns env, unless `backup: true` keeps the copy of path in another directory.
+func (t *attempt) chooseEnv(env *kit.Env, path string) *kit.Env {
+	if t.backup == nil {
+		return env
+	}
+	return env.ForDeclaredBackup(path, t.isPrivate() || t.heldSecret(path))
 }
 
 // backUpKept backs up the file at path, if it is foreign or the resource has `backup: true`.

@@ -22,7 +22,9 @@ func (f *file) noteExposure(c *comparison) []string {
 	if mode == nil || kit.IsPrivate(*mode) {
 		return nil
 	}
-	return []string{fmt.Sprintf(`its content has a secret, and mode %04o lets everyone read the %s; set mode: "%04o", and as owner the user who reads it`, *mode, noun, *mode&0o700)}
+	const note = `its content has a secret, and mode %04o lets everyone read the %s; ` +
+		`set mode: "%04o", and as owner the user who reads it`
+	return []string{fmt.Sprintf(note, *mode, noun, *mode&0o700)}
 }
 
 // umask returns the process's umask. It prefers /proc, because a program that imports this package may have changed its umask.

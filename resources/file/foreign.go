@@ -25,7 +25,8 @@ type foreignFiles struct {
 	mayHaveReplaced bool
 }
 
-// keepsForeign reports whether foreign files need a backup. `backup: true` copies every file, and `backup: false` none.
+// keepsForeign reports whether foreign files need a backup. `backup: true` copies every file, and `backup: false`
+// none.
 func (f *file) keepsForeign(ask *model.Ask) bool {
 	if f.declaresBackup || ask.Preview || !ask.RemembersState {
 		return false
@@ -151,8 +152,8 @@ func (f *file) matchesProof(c *comparison, proof string) bool {
 	return proof != "" && strings.HasPrefix(f.proveInPlace(&comparison{desired: c.desired}), proof)
 }
 
-// verifiesFirst reports whether the new file may still be rejected by `validate` or `checksum`. The backup then waits for
-// the result, so that a resource that keeps failing does not add a copy in every run.
+// verifiesFirst reports whether the new file may still be rejected by `validate` or `checksum`. The backup then waits
+// for the result, so that a resource that keeps failing does not add a copy in every run.
 func (f *file) verifiesFirst() bool {
 	return !f.inPlace && (f.download != nil || len(f.validator.Words) > 0)
 }

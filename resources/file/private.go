@@ -7,8 +7,8 @@ import (
 	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
-// hidePrivate returns the diff of one path without the lines that were read from a file that other users cannot read. The
-// result goes into Decision.ShownDiff, because holds and saved plans have to see the whole change.
+// hidePrivate returns the diff of one path without the lines that were read from a file that other users cannot read.
+// The result goes into Decision.ShownDiff, because holds and saved plans have to see the whole change.
 func (f *file) hidePrivate(diff, from string, p *desired, wasPrivate bool) string {
 	switch {
 	case diff == "":

@@ -9,8 +9,8 @@ import (
 	"github.com/settle-cm/settle/model/disk"
 )
 
-// Only a file that settle has created has an ownership record with a fingerprint. So the last state of a tree lists the
-// other files that the tree has written. Without that list, each release would back up the previous release.
+// Only a file that settle has created has an ownership record with a fingerprint. So the last state of a tree lists
+// the other files that the tree has written. Without that list, each release would back up the previous release.
 
 // writtenFiles maps the sum of a path to the start of its fingerprint, to writtenSecret or to writtenLarge.
 type writtenFiles map[string]string

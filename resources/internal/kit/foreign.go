@@ -9,8 +9,9 @@ import (
 	"github.com/settle-cm/settle/providers/files"
 )
 
-// BackUpForeign backs up entries that settle has not written, before a change destroys them. The contents of a directory
-// must be listed too, after the directory. If isRemoval is set, large files are moved, which needs no free space.
+// BackUpForeign backs up entries that settle has not written, before a change destroys them. The contents of a
+// directory must be listed too, after the directory. If isRemoval is set, large files are moved, which needs no free
+// space.
 func (e *Env) BackUpForeign(paths []string, isRemoval bool, effect *model.Effect) error {
 	var copied, large []string
 	for _, path := range paths {

@@ -9,7 +9,8 @@ import (
 // Declared is a text that a resource writes into a file, beside the part of it that the manifest spells out.
 type Declared struct{ text, literal string }
 
-// DecodeDeclared returns the Declared of a property's value. The literal part of a text that Jinja has rendered is unknown.
+// DecodeDeclared returns the Declared of a property's value. The literal part of a text that Jinja has rendered is
+// unknown.
 func DecodeDeclared(b *model.Body, v model.Value) Declared {
 	if b.IsTask {
 		return Declared{text: v.Text}
@@ -20,8 +21,8 @@ func DecodeDeclared(b *model.Body, v model.Value) Declared {
 // NewRendered returns the Declared of a text whose literal part is unknown.
 func NewRendered(text string) Declared { return Declared{text: text} }
 
-// InsertsSecret reports whether an inserted value has a secret. A literal word that equals a secret does not count, or the
-// password "postgres" would make unrelated files private.
+// InsertsSecret reports whether an inserted value has a secret. A literal word that equals a secret does not count,
+// or the password "postgres" would make unrelated files private.
 func (d Declared) InsertsSecret(redact model.Redactor) bool {
 	shown := redact.Redact(d.text)
 	if shown == d.text {
@@ -36,7 +37,8 @@ func countHidden(text, shown string) int {
 	return len(text) - len(strings.ReplaceAll(shown, Hidden, ""))
 }
 
-// HidePrivate returns a diff of f for Decision.ShownDiff: without the lines read from f, if other users cannot read it.
+// HidePrivate returns a diff of f for Decision.ShownDiff: without the lines read from f, if other users cannot read
+// it.
 func (f File) HidePrivate(diff string) string {
 	if !f.Private {
 		return diff
@@ -44,8 +46,9 @@ func (f File) HidePrivate(diff string) string {
 	return HideReadLines(diff, false)
 }
 
-// HideReadLines hides the lines that the diff of one edit has read from the file: the context, the removed lines, and added
-// lines that the edit has only moved or ended. If rewrites is set, every added line is made from a line of the file.
+// HideReadLines hides the lines that the diff of one edit has read from the file: the context, the removed lines, and
+// added lines that the edit has only moved or ended. If rewrites is set, every added line is made from a line of the
+// file.
 func HideReadLines(diff string, rewrites bool) string {
 	lines := strings.SplitAfter(model.WithoutContext(diff), "\n")
 	const headerLines = 2

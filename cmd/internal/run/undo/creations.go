@@ -32,8 +32,8 @@ func (a *attempt) restoreCreations() (records []model.Record) {
 	return records
 }
 
-// restoreLastStates returns the journal records that reset the last states of the restored files. Without them, the next
-// apply would not recognize those files as settle's, and would back them up with their secrets.
+// restoreLastStates returns the journal records that reset the last states of the restored files. Without them,
+// the next apply would not recognize those files as settle's, and would back them up with their secrets.
 func (a *attempt) restoreLastStates() (records []model.Record) {
 	isSeen := map[string]bool{}
 	for _, s := range a.record.listSteps() {
