@@ -3,7 +3,6 @@ package main
 import (
 	"bytes"
 	"encoding/json"
-	"flag"
 	"io"
 	"os"
 	"strings"
@@ -12,15 +11,16 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/report/terminal"
+	"github.com/settle-cm/settle/cmd/internal/settletest"
 	"github.com/settle-cm/settle/providers/proc"
 )
 
-var update = flag.Bool("update", false, "rewrite the reference in the README")
+var update = settletest.Update
 
 // TestMain prepares this program to start commands, as main does.
 func TestMain(m *testing.M) {
 	proc.Main()
-	os.Exit(m.Run())
+	os.Exit(settletest.RunIsolated(m))
 }
 
 type crashing struct{}

@@ -46,8 +46,8 @@ func LocatePrivate() string {
 	return filepath.Join("/", home, ".local/state", name)
 }
 
-// isUsableHome reports whether dir may contain the private directory. `sudo -E` passes on the variables of another user,
-// who could not use a directory that root has created.
+// isUsableHome reports whether dir may contain the private directory. `sudo -E` passes on the variables of another
+// user, who could not use a directory that root has created.
 func isUsableHome(dir string) bool {
 	if !filepath.IsAbs(dir) {
 		return false
@@ -60,8 +60,8 @@ func isUsableHome(dir string) bool {
 	return uid == 0
 }
 
-// IsInProject reports whether the state directory dir would be copied together with a project's directory. A project that
-// also contains the private directory, such as a home directory, does not count.
+// IsInProject reports whether the state directory dir would be copied together with a project's directory. A project
+// that also contains the private directory, such as a home directory, does not count.
 func IsInProject(dir, project string) bool {
 	if filepath.Base(dir) == cachedDirName { // the manifest may be in a subdirectory of the checkout
 		return true
@@ -96,7 +96,8 @@ func LocatePrivateUndo(run string) string { return filepath.Join(LocatePrivate()
 // LocatePrivateKeys returns the directory that replaces Provisions for the pending keys of a state that travels.
 func LocatePrivateKeys() string { return filepath.Join(LocatePrivate(), privateKeys) }
 
-// CheckPrivate returns an error if another user may have written the private directory. A missing directory is no error.
+// CheckPrivate returns an error if another user may have written the private directory. A missing directory is no
+// error.
 func CheckPrivate() error {
 	root := LocatePrivate()
 	info, err := os.Stat(root)
@@ -104,7 +105,8 @@ func CheckPrivate() error {
 		return nil //nolint:nilerr // nothing can be read from it, and writing reports the error
 	}
 	if (Store{Dir: root}).checkOwn(root, info) != nil {
-		return &Error{Message: "cannot use the private directory " + root + ": it belongs to another user, or others may write to it"}
+		const cause = "it belongs to another user, or others may write to it"
+		return &Error{Message: "cannot use the private directory " + root + ": " + cause}
 	}
 	return nil
 }
@@ -126,7 +128,7 @@ func MakePrivate(dir string) error {
 		err = makeDir(dir)
 	}
 	if err != nil {
-		const message = "cannot write the private directory %s: %v; set HOME or XDG_STATE_HOME to a directory that settle may write"
+		const message = "cannot write the private directory %s: %v; set HOME or XDG_STATE_HOME to a writable directory"
 		return &Error{fmt.Sprintf(message, root, model.WithoutPath(err)), err}
 	}
 	return nil
@@ -155,8 +157,8 @@ func ReadPrivateCheck(name string) []byte {
 	return form
 }
 
-// expirePrivate deletes what is older than backupLife from the private directory. It covers all states, because the state
-// of a CI job may never return. A pending key stays until its server is provisioned.
+// expirePrivate deletes what is older than backupLife from the private directory. It covers all states, because the
+// state of a CI job may never return. A pending key stays until its server is provisioned.
 func expirePrivate() error {
 	root := LocatePrivate()
 	var errs []error

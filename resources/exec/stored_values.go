@@ -5,9 +5,9 @@ import (
 	"strings"
 )
 
-// MapStoredValues returns a stored rollback command (model.Subject.Detail) in which change has replaced each value that may
-// contain a secret. change gets the values unquoted, and a variable as NAME=VALUE. If a value of the command line changes, the
-// result lacks the quoted forms, and the rollback builds them again.
+// MapStoredValues returns a stored rollback command (model.Subject.Detail) in which change has replaced each value
+// that may contain a secret. change gets the values unquoted, and a variable as NAME=VALUE. If a value of the command
+// line changes, the result lacks the quoted forms, and the rollback builds them again.
 func MapStoredValues(detail string, change func(string) string) string {
 	var s stored
 	if json.Unmarshal([]byte(detail), &s) != nil {

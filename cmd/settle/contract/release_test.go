@@ -262,7 +262,7 @@ func (o *observer) takeBack(program string, s step) []string {
 func (o *observer) start(program string, arguments []string) (events []byte, code int) {
 	cmd := exec.CommandContext(o.t.Context(), program, arguments...)
 	cmd.Args = append(cmd.Args, "--state-dir", "state", "-o", "jsonl")
-	cmd.Dir = o.Dir
+	cmd.Dir, cmd.Env = o.Dir, append(os.Environ(), "XDG_STATE_HOME="+o.Dir) // so the state does not travel, as on a server
 	events, err := cmd.Output()
 	if cmd.ProcessState == nil {
 		o.t.Fatal(err)

@@ -58,6 +58,7 @@ func newShop(t *testing.T) *shop {
 func (s *shop) run(script string) (string, int) {
 	cmd := exec.CommandContext(s.Context(), "sh", "-ec", script)
 	cmd.Dir, cmd.Env = s.dir, append(os.Environ(), "SETTLE_STATE_DIR="+filepath.Join(s.dir, "state"))
+	cmd.Env = append(cmd.Env, "XDG_STATE_HOME="+s.dir) // so the state does not travel, as on a server
 	out, err := cmd.CombinedOutput()
 	if cmd.ProcessState == nil {
 		s.Fatal(err)

@@ -8,7 +8,8 @@ import (
 	"github.com/settle-cm/settle/providers/journal"
 )
 
-// LocateStateBackup returns this run's backup directory inside the state. It differs from BackupDir if the state travels.
+// LocateStateBackup returns this run's backup directory inside the state. It differs from BackupDir if the state
+// travels.
 func (e *Env) LocateStateBackup() string {
 	if e.BackupDir == "" || e.StateDir == "" {
 		return e.BackupDir
@@ -16,9 +17,9 @@ func (e *Env) LocateStateBackup() string {
 	return journal.BackupDir(e.StateDir, filepath.Base(e.BackupDir))
 }
 
-// ForDeclaredBackup returns the Env that backs up path for a resource with `backup: true`. Such a copy belongs in the state,
-// which may be on a volume that outlives the private directory. A file with a secret is the exception: heldSecret reports
-// that the caller knows of a secret, which may have been rotated since.
+// ForDeclaredBackup returns the Env that backs up path for a resource with `backup: true`. Such a copy belongs in the
+// state, which may be on a volume that outlives the private directory. A file with a secret is the exception:
+// heldSecret reports that the caller knows of a secret, which may have been rotated since.
 func (e *Env) ForDeclaredBackup(path string, heldSecret bool) *Env {
 	inState := *e
 	inState.BackupDir = e.LocateStateBackup()

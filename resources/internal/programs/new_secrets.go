@@ -5,14 +5,15 @@ import "slices"
 // unsetSecret replaces the secret of a new object in an undo record.
 const unsetSecret = "not-stored-by-settle"
 
-// withoutNewSecrets returns r without the secret values that its change sets, such as a new password. A rollback needs only
-// the previous value, which former has.
+// withoutNewSecrets returns r without the secret values that its change sets, such as a new password. A rollback needs
+// only the previous value, which former has.
 //
-// A secret with `compare: false` stays, because the script logs in with it. A project's own script may also need a compared
-// secret to remove a new object, so only the library's types omit that value.
+// A secret with `compare: false` stays, because the script logs in with it. A project's own script may also need a
+// compared secret to remove a new object, so only the library's types omit that value.
 func (r *resource) withoutNewSecrets(former *resource) *resource {
 	stored := &resource{
-		kind: r.kind, Instance: r.Instance, timeout: r.timeout, sensitive: r.sensitive, onceSecret: r.onceSecret, spared: r.spared,
+		kind: r.kind, Instance: r.Instance, timeout: r.timeout, sensitive: r.sensitive,
+		onceSecret: r.onceSecret, spared: r.spared,
 	}
 	stored.Values = slices.Clone(r.Values)
 	for i, e := range stored.Values {

@@ -11,12 +11,13 @@ import (
 	"github.com/settle-cm/settle/providers/journal"
 )
 
-// places maps the id of a run to its backup directories. If the state travels, a run can have one directory in the state,
-// and one in the private directory.
+// places maps the id of a run to its backup directories. If the state travels, a run can have one directory in the
+// state, and one in the private directory.
 type places map[string][]string
 
-// findPlaces returns the backups of a state. The private directory counts even if the state does not travel now, because a
-// CI job may have used the same state. The backup of the run named is found even if the state had another path then.
+// findPlaces returns the backups of a state. The private directory counts even if the state does not travel now,
+// because a CI job may have used the same state. The backup of the run named is found even if the state had another
+// path then.
 func findPlaces(stateDir, named string) (places, error) {
 	found := places{}
 	if err := found.add(journal.BackupDir(stateDir, "")); err != nil {

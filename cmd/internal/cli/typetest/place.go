@@ -119,7 +119,7 @@ func (p *Place) Run(script string) (out string, code int) {
 	if p.Err != nil {
 		return "", 0
 	}
-	enter := "cd '@DIR@'; export SETTLE_STATE_DIR='@DIR@/state'; "
+	enter := "cd '@DIR@'; export SETTLE_STATE_DIR='@DIR@/state' XDG_STATE_HOME='@DIR@/state'; " // no copies in the user's home
 	if p.As != "" {
 		enter += "export SETTLE_AS=" + posix.Quote(p.As) + "; "
 	}

@@ -23,13 +23,13 @@ const checkPrefix = "settle.private/v1 "
 // referringCheck is what a state that travels stores of a health check with a secret. The JSON keys must not change.
 type referringCheck struct {
 	Digest string `json:"digest"` // HMAC of the definition, and its name in the private directory
-	// Form is the definition with a reference "NAME N" for each secret, where N is an index into listForms. It is nil if no
-	// variable supplies one of the secrets.
+	// Form is the definition with a reference "NAME N" for each secret, where N is an index into listForms. It is nil
+	// if no variable supplies one of the secrets.
 	Form []byte `json:"form,omitempty"`
 }
 
-// ReferInCheck returns what a state that travels stores for the definition of a health check, and saves a definition with
-// a secret in the private directory. key is the state's key. The result is valid even with an error.
+// ReferInCheck returns what a state that travels stores for the definition of a health check, and saves a definition
+// with a secret in the private directory. key is the state's key. The result is valid even with an error.
 func (s *Secrets) ReferInCheck(form, key []byte) ([]byte, error) {
 	if c, ok := decodeCheck(form); ok {
 		journal.ReadPrivateCheck(c.Digest) // the check is still in use, so it must not expire
@@ -53,8 +53,8 @@ func (s *Secrets) ReferInCheck(form, key []byte) ([]byte, error) {
 	return append([]byte(checkPrefix), encoded...), err
 }
 
-// ResolveCheck is the reverse of ReferInCheck. Without the private directory, the variables must have the values that the
-// apply used, because the definition has each value quoted for its place.
+// ResolveCheck is the reverse of ReferInCheck. Without the private directory, the variables must have the values that
+// the apply used, because the definition has each value quoted for its place.
 func ResolveCheck(form []byte, key func(create bool) []byte) ([]byte, error) {
 	c, ok := decodeCheck(form)
 	if !ok {

@@ -1,6 +1,6 @@
-// Package portable keeps secrets out of a state that travels, such as a state in the cache of a CI service. It replaces
-// each secret in a stored command or health check by a reference to an environment variable, and resolves the references
-// on another machine. The complete text goes to the private directory; see [journal.LocatePrivate].
+// Package portable keeps secrets out of a state that travels, such as a state in the cache of a CI service. It
+// replaces each secret in a stored command or health check by a reference to an environment variable, and resolves the
+// references on another machine. The complete text goes to the private directory; see [journal.LocatePrivate].
 //
 // Packages undo and run write the references, and packages undo and examine resolve them. Start reading at [Secrets].
 package portable
@@ -30,8 +30,8 @@ type Secrets struct {
 
 type variable struct{ name, value string }
 
-// NewSecrets returns the declared secrets of a manifest, together with the values in environ whose name suggests a secret.
-// environ is a list of NAME=VALUE.
+// NewSecrets returns the declared secrets of a manifest, together with the values in environ whose name suggests a
+// secret. environ is a list of NAME=VALUE.
 func NewSecrets(declared, environ []string) *Secrets {
 	values := slices.Concat(declared, redact.ListEnvironSecrets(environ))
 	s := &Secrets{}
@@ -72,8 +72,8 @@ func (s *Secrets) AreInCommand(stored string) (found bool) {
 	return found || s.AreIn(stored)
 }
 
-// ReferInCommand returns a stored command with references in place of its secrets, and the names of their variables. It
-// returns "" if no variable supplies one of the secrets.
+// ReferInCommand returns a stored command with references in place of its secrets, and the names of their variables.
+// It returns "" if no variable supplies one of the secrets.
 func (s *Secrets) ReferInCommand(stored string) (referring string, names []string) {
 	referring = exec.MapStoredValues(stored, func(text string) string {
 		for _, v := range s.variables {
@@ -99,8 +99,8 @@ func replaceOutsideReferences(text, value, reference string) string {
 	return strings.Join(parts, delimiter)
 }
 
-// ResolveCommand is the reverse of ReferInCommand. It uses the present values of the variables, so a rotated token works.
-// If a variable is empty, it returns only that variable's name.
+// ResolveCommand is the reverse of ReferInCommand. It uses the present values of the variables, so a rotated token
+// works. If a variable is empty, it returns only that variable's name.
 func ResolveCommand(referring string, names []string) (stored, missing string) {
 	var pairs []string
 	for _, name := range names {

@@ -11,8 +11,8 @@ import (
 
 func (p *Project) travels(dir string) bool { return Travels(dir, filepath.Dir(p.Report.Manifest)) }
 
-// Travels reports whether the state in dir may be copied to where others can read it; see journal.Store.Travels. project is
-// the directory of the manifest.
+// Travels reports whether the state in dir may be copied to where others can read it; see journal.Store.Travels.
+// project is the directory of the manifest.
 func Travels(dir, project string) bool {
 	if dir == "" {
 		return false
@@ -28,8 +28,8 @@ func (p *Project) LocateState(dir string) (journal.Store, error) {
 	return store, err
 }
 
-// NewPortableSecrets returns the secrets of the latest load, which a state that travels must not contain. A value of --var
-// counts as its environment variable, because `settle undo` and `settle check` have no such flag.
+// NewPortableSecrets returns the secrets of the latest load, which a state that travels must not contain. A value of
+// --var counts as its environment variable, because `settle undo` and `settle check` have no such flag.
 func (p *Project) NewPortableSecrets() *portable.Secrets {
 	environ := os.Environ()
 	for _, v := range p.Source.Vars {

@@ -9,8 +9,8 @@ import (
 	"github.com/settle-cm/settle/providers/journal"
 )
 
-// newSecretsGetter returns the function for undo.Recorder.Portable, or nil if the state does not travel. A reload of the
-// manifest can add secrets.
+// newSecretsGetter returns the function for undo.Recorder.Portable, or nil if the state does not travel. A reload of
+// the manifest can add secrets.
 func (s *Supervisor) newSecretsGetter() func() *portable.Secrets {
 	if !s.run.State().Travels {
 		return nil
@@ -28,8 +28,8 @@ func (s *Supervisor) newSecretsGetter() func() *portable.Secrets {
 	}
 }
 
-// readQuestions returns the stored health checks for an undo record. If the state travels, it removes the secrets that an
-// earlier release has stored in them.
+// readQuestions returns the stored health checks for an undo record. If the state travels, it removes the secrets that
+// an earlier release has stored in them.
 func (s *Supervisor) readQuestions() []byte {
 	state := s.run.State()
 	text := state.ReadQuestions()

@@ -17,9 +17,9 @@ import (
 	"github.com/settle-cm/settle/providers/replace"
 )
 
-// In a state that travels, the log has no file content and no secret. These parts of a snapshot go to a second log in the
-// private directory, which only this machine has. A command stays in the first log too, with references to the variables
-// that supply its secrets, so that a later CI job can roll it back.
+// In a state that travels, the log has no file content and no secret. These parts of a snapshot go to a second log in
+// the private directory, which only this machine has. A command stays in the first log too, with references to the
+// variables that supply its secrets, so that a later CI job can roll it back.
 
 // privatePart is one JSON line of the private log. The format is stable: keys may only be added.
 type privatePart struct {
@@ -200,8 +200,9 @@ func (r *Record) resolveVariables(it *item) {
 	}
 }
 
-// markUnavailable makes each change irreversible whose snapshot this machine lacks, unless the object is as it was before the
-// change. It is not called when a record is read, because the record would then count as useless, and be skipped or deleted.
+// markUnavailable makes each change irreversible whose snapshot this machine lacks, unless the object is as it was
+// before the change. It is not called when a record is read, because the record would then count as useless, and be
+// skipped or deleted.
 func (r *Record) markUnavailable(ctx context.Context, reversers map[string]model.Reverser) {
 	for _, it := range r.items {
 		if it.unavailable == "" || !it.canRestore() {

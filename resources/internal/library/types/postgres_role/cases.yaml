@@ -28,6 +28,7 @@
     sh login
     su postgres -c "psql -XAt -c \"SELECT pg_has_role('found', 'pg_monitor', 'member')\"" | grep -x t
     test -z "$(grep -rE --exclude-dir=undo 'hunter2-of-pg|SCRAM-SHA' /var/log/postgresql state)"
+    test -z "$(grep -r hunter2-of-pg state; cat state/*/undo/*/log | grep -o '"state":"[^"]*' | cut -c10- | base64 -d | grep hunter2-of-pg)"
   undone: |
     su postgres -c "psql -XAt -c \"SELECT rolconnlimit, pg_has_role(oid, 'pg_signal_backend', 'member') FROM pg_roles WHERE rolname = 'found'\"" | grep -x -e '-1|f'
   drift: su postgres -c "psql -X -c 'ALTER ROLE \"read ers\" LOGIN'"
