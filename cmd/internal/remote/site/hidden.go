@@ -5,6 +5,7 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/git"
@@ -38,9 +39,12 @@ func (h *hiddenFiles) isWithheld(name string) bool {
 	return !h.tracked[checkout][strings.TrimPrefix(name, checkout+"/")]
 }
 
-// isExempt reports whether a name with a leading dot is known to hold no secret.
+// exemptNames are sent although git does not track them. They hold no secret, or restrict what a command publishes:
+// a site that is copied without its .htaccess is open to everyone.
+var exemptNames = []string{".gitignore", ".dockerignore", ".recipients", ".htaccess", ".well-known"}
+
 func isExempt(base string) bool {
-	return strings.HasPrefix(base, ".settle") || base == ".gitignore" || base == ".recipients"
+	return strings.HasPrefix(base, ".settle") || slices.Contains(exemptNames, base)
 }
 
 // findCheckout returns the nearest nested checkout that contains name, or "." if there is none.

@@ -29,12 +29,36 @@ func (i *inspector) addInput(read model.ReadPath) {
 				i.Named = append(i.Named, name)
 			}
 		}
+		if read.Input.Rest == "**" {
+			i.addHidden(base, read.Input)
+		}
 		return
 	}
 	if info, err := os.Stat(base); err == nil && info.IsDir() {
 		i.addInputDirectory(base, read.Input)
+		i.addHidden(base, read.Input)
 	} else if read.Input.IsSource(read.Path) {
 		i.Named = append(i.Named, base)
+	}
+}
+
+// addHidden records the Hidden files below a directory under `inputs`, because they are inputs of the command too.
+// The manifest's own directory adds none, so that `inputs: .` does not send .env.
+func (i *inspector) addHidden(dir string, in *fileset.Input) {
+	top, _ := i.Find(dir)
+	if top == "." {
+		return
+	}
+	for _, name := range i.Held(Hidden) {
+		if !IsBelow(name, top) {
+			continue
+		}
+		file := i.path(name)
+		if info, err := os.Lstat(file); err == nil && info.IsDir() {
+			i.addInputDirectory(file, in)
+		} else if in.IsSource(elsewhere+file) && i.isSentWith(Hidden, file) {
+			i.Named = append(i.Named, file)
+		}
 	}
 }
 
@@ -59,11 +83,15 @@ func (i *inspector) addInputDirectory(dir string, in *fileset.Input) {
 
 // isSentWith reports whether a directory under `inputs` sends a file in it. A directory that is sent anyway adds no
 // withheld file, so that `inputs: .` does not give every git-ignored file to the hosts. A withheld directory, such as
-// prebuilt artifacts, sends its regular files except private keys and passwords.
+// prebuilt artifacts, sends its regular files except private keys and passwords. A Hidden directory also keeps its
+// git-ignored files back.
 func (i *inspector) isSentWith(dirFate Fate, file string) bool {
 	name, fate := i.Find(file)
 	if dirFate == Sent || fate.IsNeverSent() {
 		return fate == Sent
+	}
+	if dirFate == Hidden && i.common.isGitIgnored(name) {
+		return false
 	}
 	if info, err := os.Stat(file); err != nil || !info.Mode().IsRegular() {
 		return false

@@ -89,7 +89,7 @@ func (s *Site) choose(ctx context.Context, needs Needs, alias string) (extra []b
 		err = cmp.Or(err, c.addIfAllowed(ctx, file, needs))
 	}
 	for _, dir := range needs.Homes {
-		if name, fate := s.Find(dir); (fate == Outside || fate == Linked) && path.Base(name) != ".." {
+		if name, fate := s.Find(dir); slices.Contains([]Fate{Outside, Linked, Hidden}, fate) && path.Base(name) != ".." {
 			err = cmp.Or(err, c.addTree(ctx, name, false))
 		}
 	}
