@@ -136,13 +136,13 @@ func (r *run) admitStaleOutputs(ctx context.Context) *exit.Refusal {
 	if len(r.stale) == 0 {
 		return nil
 	}
-	read := stale.NewReaders(r.l.Manifest).FindUndecided(r.stale)
-	if read == nil {
+	conflict := stale.NewReaders(r.l.Manifest).FindUndecided(r.stale)
+	if conflict == nil {
 		return nil
 	}
 	message := r.scope.Redact(fmt.Sprintf("%s: %s would read the output of a source that has left this loop: %s",
-		read.Command.Loop.Pos, read.Reader, joinNames(shortenPaths(r.l.Whole.Dir, read.Paths))))
-	advice := r.scope.Redact(adviseOnStale(read, r.l.Path))
+		conflict.Command.Loop.Pos, conflict.Reader, joinNames(shortenPaths(r.l.Whole.Dir, conflict.Paths))))
+	advice := r.scope.Redact(adviseOnStale(conflict, r.l.Path))
 	if r.Mode == mode.Plan {
 		r.state.warnOfRefusal(r.l, message, advice)
 		return nil
@@ -151,11 +151,11 @@ func (r *run) admitStaleOutputs(ctx context.Context) *exit.Refusal {
 }
 
 // adviseOnStale returns the ways to end the refusal.
-func adviseOnStale(read *stale.Conflict, manifest string) string {
-	if !read.IsUnverified {
+func adviseOnStale(conflict *stale.Conflict, manifest string) string {
+	if !conflict.IsUnverified {
 		return "beside for_each, write prune: true to move such outputs to the backup, or prune: false to keep them; or delete them yourself"
 	}
-	command := "settle forget " + posix.Quote(read.Command.ID)
+	command := "settle forget " + posix.Quote(conflict.Command.ID)
 	if manifest != argfiles.DefaultManifest {
 		command += " " + posix.Quote(manifest)
 	}

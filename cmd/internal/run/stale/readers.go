@@ -65,30 +65,30 @@ type Conflict struct {
 // FindUndecided returns the files that make settle refuse the run, or nil. These are the outputs of one loop
 // without `prune`, or else the unverified files of one item, because settle forget takes one item.
 func (x *Readers) FindUndecided(commands []Command) *Conflict {
-	var read Conflict
+	var conflict Conflict
 	for i := range commands {
-		if c := &commands[i]; c.Prune == nil && (read.Command == nil || read.Command.Loop == c.Loop) {
-			x.addRead(&read, c, c.Outputs)
+		if c := &commands[i]; c.Prune == nil && (conflict.Command == nil || conflict.Command.Loop == c.Loop) {
+			x.addRead(&conflict, c, c.Outputs)
 		}
 	}
-	for i := 0; read.Command == nil && i < len(commands); i++ {
-		read.IsUnverified = true
+	for i := 0; conflict.Command == nil && i < len(commands); i++ {
+		conflict.IsUnverified = true
 		if c := &commands[i]; !c.IsKept() {
-			x.addRead(&read, c, c.Unverified)
+			x.addRead(&conflict, c, c.Unverified)
 		}
 	}
-	if read.Command == nil {
+	if conflict.Command == nil {
 		return nil
 	}
-	return &read
+	return &conflict
 }
 
 // addRead adds the paths of c that a resource reads.
-func (x *Readers) addRead(read *Conflict, c *Command, paths []string) {
+func (x *Readers) addRead(conflict *Conflict, c *Command, paths []string) {
 	for _, path := range paths {
 		if id := x.Find(path); id != "" {
-			read.Command, read.Reader = cmp.Or(read.Command, c), cmp.Or(read.Reader, id)
-			read.Paths = append(read.Paths, path)
+			conflict.Command, conflict.Reader = cmp.Or(conflict.Command, c), cmp.Or(conflict.Reader, id)
+			conflict.Paths = append(conflict.Paths, path)
 		}
 	}
 }
