@@ -19,10 +19,6 @@ type foreignFiles struct {
 	ask     *model.Ask
 	written writtenFiles // parsed on first use
 	paths   []string
-
-	// mayHaveReplaced is set with written. If the last state has no list, files without an ownership record then count
-	// as settle's, so that the first release after an upgrade does not back up the whole tree.
-	mayHaveReplaced bool
 }
 
 // keepsForeign reports whether foreign files need a backup. `backup: true` copies every file, and `backup: false`
@@ -35,27 +31,20 @@ func (f *file) keepsForeign(ask *model.Ask) bool {
 }
 
 // add lists the foreign files that the change of one path destroys.
-func (s *foreignFiles) add(c *comparison, found *causes) error {
+func (s *foreignFiles) add(c *comparison) error {
 	if !c.showsContent || c.have.Kind == disk.Missing || !s.keepsForeign(s.ask) {
 		return nil
 	}
 	if s.written == nil {
-		s.written, s.mayHaveReplaced = parseWritten(s.ask.LastState), s.wasTreeInForeignDirectory()
+		s.written = parseWritten(s.ask.LastState)
 	}
 	if c.have.Kind == disk.Directory {
 		return s.addDirectory(c.path)
 	}
-	isSameTree := found != nil && found.sameTree
-	if hasData(c.have) && !s.isExempt(c, isSameTree) {
+	if hasData(c.have) && !s.isExempt(c) {
 		s.paths = append(s.paths, c.path)
 	}
 	return nil
-}
-
-// wasTreeInForeignDirectory reports whether the last apply copied a tree into a directory that settle has not created.
-func (s *foreignFiles) wasTreeInForeignDirectory() bool {
-	last := s.parseLastState(s.w.Key(false), s.ask.LastState)
-	return last != nil && last.summed == sumTree && s.findRecorded(s.path) == ""
 }
 
 func (s *foreignFiles) findRecorded(path string) string {
@@ -79,7 +68,7 @@ func (s *foreignFiles) addDirectory(dir string) error {
 		if err != nil {
 			return err
 		}
-		if hasData(have) && s.isExempt(&comparison{desired: desired{path: path}, have: have, remove: true}, false) {
+		if hasData(have) && s.isExempt(&comparison{desired: desired{path: path}, have: have, remove: true}) {
 			continue
 		}
 		paths, hasForeign = append(paths, path), hasForeign || hasData(have)
@@ -90,8 +79,8 @@ func (s *foreignFiles) addDirectory(dir string) error {
 	return nil
 }
 
-// isExempt reports whether settle has written the file, or the file has held a secret. isSameTree is causes.sameTree.
-func (s *foreignFiles) isExempt(c *comparison, isSameTree bool) bool {
+// isExempt reports whether settle has written the file, or the file has held a secret.
+func (s *foreignFiles) isExempt(c *comparison) bool {
 	recorded := s.findRecorded(c.path)
 	switch {
 	case heldSecret(recorded):
@@ -99,8 +88,7 @@ func (s *foreignFiles) isExempt(c *comparison, isSameTree bool) bool {
 	case c.path == s.path:
 		return s.hasOwnSecretMark() || s.matchesLastState(c) || s.matchesProof(c, recorded)
 	case recorded == "" && s.lacksWritten(s.ask.LastState):
-		// If the source is the same, someone else has made the difference.
-		return s.hasOwnSecretMark() || s.mayHaveReplaced && !isSameTree && !c.remove
+		return s.hasOwnSecretMark() // without a list, the mark may be about any file of the tree
 	}
 	switch listed := s.written.find(s.file, c.path); listed {
 	case writtenSecret:

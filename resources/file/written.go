@@ -58,15 +58,13 @@ func (w writtenFiles) find(f *file, path string) string {
 type writtenList struct {
 	*file
 	previous, next writtenFiles
-	listsAll       bool // the last state has no list, so an unchanged file may be settle's too
 }
 
 func (f *file) newWrittenList(stage model.Stage) *writtenList {
 	if !f.recurse || !stage.RemembersState || f.w.Key(true) == nil {
 		return nil
 	}
-	state := stage.LastState
-	return &writtenList{file: f, previous: parseWritten(state), next: writtenFiles{}, listsAll: f.lacksWritten(state)}
+	return &writtenList{file: f, previous: parseWritten(stage.LastState), next: writtenFiles{}}
 }
 
 // add notes a path that Run makes as declared.
@@ -81,7 +79,7 @@ func (l *writtenList) add(c *comparison) {
 		entry = writtenSecret
 	case l.findProof != nil && l.findProof(model.PathObject(c.path)) != "":
 		return
-	case c.showsContent || l.listsAll:
+	case c.showsContent:
 		entry = shortenProof(l.prove(c))
 	case l.copiesSecret(c):
 		entry = writtenSecret

@@ -30,26 +30,16 @@ func (p *playground) applyTree(last string) (next string, hasBackup bool) {
 }
 
 func TestTreeWithALastStateFromBeforeTheList(t *testing.T) {
-	for _, row := range []struct {
-		name, change string
-		wantsBackup  bool
-	}{
-		{"a release replaces what the tree has written", "src/a=2", false},
-		{"with the same source, the difference is an edit", "d/a=edit", true},
-	} {
-		t.Run(row.name, func(t *testing.T) {
-			p := newPlayground(t, "src/a=1 src/b=1 d/a d/b").withKey()
-			last, _ := p.applyTree("")
-			last, _, _ = strings.Cut(last, " written=")
-			p.add(row.change)
-			last, hasBackup := p.applyTree(last)
-			if hasBackup != row.wantsBackup {
-				t.Errorf("has a backup: %v", hasBackup)
-			}
-			p.add("src/a=3 src/b=3")
-			if _, hasBackup = p.applyTree(last); hasBackup {
-				t.Error("the list lacks a file that the tree has written")
-			}
-		})
+	p := newPlayground(t, "src/a=1 d/a").withKey()
+	last, _ := p.applyTree("")
+	last, _, _ = strings.Cut(last, " written=")
+	p.add("src/a=2 d/a=edit")
+	last, hasBackup := p.applyTree(last)
+	if !hasBackup {
+		t.Error("the edit has no backup")
+	}
+	p.add("src/a=3")
+	if _, hasBackup = p.applyTree(last); hasBackup {
+		t.Error("the list lacks a file that the tree has written")
 	}
 }
