@@ -140,7 +140,7 @@ func (a *archive) noteStable(v *view, ask model.Ask, d *model.Decision) {
 		}
 	case ask.RemembersState:
 		if v.adopt {
-			now.place, now.unpacked, now.unpackedAt = a.placeTag(), a.request.Checksum.String(), neverUnpacked
+			now.place, now.unpacked = a.placeTag(), a.request.Checksum.String()
 			d.Warnings = append(d.Warnings, v.note+": if it is another version, remove it and apply again")
 		}
 		if a.keeps() {

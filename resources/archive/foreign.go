@@ -1,8 +1,8 @@
 package archive
 
 import (
+	"fmt"
 	"io/fs"
-	"net/url"
 	"os"
 	"path/filepath"
 	"strings"
@@ -13,11 +13,37 @@ import (
 )
 
 // A foreign file is a regular file that settle has not downloaded or unpacked. It goes to the backup before the
-// archive replaces or removes it. Unpacked files have no digests, so a file counts as foreign if it was modified
-// after the last unpacking, or if that unpacking had no such top-level entry.
+// archive replaces or removes it. The last state has a stamp for each unpacked file, which is a short digest of its
+// name, size and modification time. So recognizing an unpacked file does not need its content.
 
-// neverUnpacked is lastState.unpackedAt for a tree that was there before settle.
-const neverUnpacked = 1
+const stampLen = 8
+
+func stamp(name string, info fs.FileInfo) string {
+	return fingerprint(fmt.Sprintf("%s\x00%d\x00%d", name, info.Size(), info.ModTime().UnixNano()))[:stampLen]
+}
+
+// stampFiles returns the concatenated stamps of the files that were just unpacked.
+func (t *attempt) stampFiles(names []string) string {
+	if t.backup != nil || !t.stage.RemembersState {
+		return ""
+	}
+	var stamps strings.Builder
+	for _, name := range names {
+		if info, err := os.Lstat(filepath.Join(t.view.into, name)); err == nil && hasData(info) {
+			stamps.WriteString(stamp(name, info))
+		}
+	}
+	return stamps.String()
+}
+
+// parseStamps returns the set of stamps. l may be nil.
+func (l *lastState) parseStamps() map[string]bool {
+	set := map[string]bool{}
+	for i := 0; l != nil && i+stampLen <= len(l.stamps); i += stampLen {
+		set[l.stamps[i:i+stampLen]] = true
+	}
+	return set
+}
 
 // keepsBackups reports whether this run copies any file.
 func (t *attempt) keepsBackups() bool {
@@ -92,15 +118,16 @@ func (t *attempt) backUpTree(staged *os.Root, names []string) (err error) {
 			return err
 		}
 	}
-	last := t.readLastUnpacking()
+	unpacked := t.view.last.parseStamps()
 	var paths []string
 	for _, name := range names {
 		path := filepath.Join(t.view.into, name)
 		info, err := os.Lstat(path)
-		if err != nil || !hasData(info) || t.isExempt(last, name, info) {
+		if err != nil || !hasData(info) {
 			continue
 		}
-		if !t.isStaged(staged, name, info.Size()) {
+		isExempt := t.backup == nil && (unpacked[stamp(name, info)] || t.heldSecret(filepath.Join(t.extract, name)))
+		if !isExempt && !t.isStaged(staged, name, info.Size()) {
 			paths = append(paths, path)
 		}
 	}
@@ -108,39 +135,6 @@ func (t *attempt) backUpTree(staged *os.Root, names []string) (err error) {
 }
 
 func hasData(info fs.FileInfo) bool { return info.Mode().IsRegular() && info.Size() > 0 }
-
-// lastUnpacking is what the last state says about the files in the extraction directory.
-type lastUnpacking struct {
-	at      int64           // as lastState.unpackedAt
-	entries map[string]bool // as lastState.entries; empty if they are unknown
-}
-
-// readLastUnpacking returns nil if settle has not unpacked into the directory in this way before.
-func (t *attempt) readLastUnpacking() *lastUnpacking {
-	l := t.view.last
-	if l == nil || l.unpacked == "" || l.place != t.placeTag() {
-		return nil
-	}
-	last := &lastUnpacking{at: l.unpackedAt, entries: map[string]bool{}}
-	for _, word := range l.entries {
-		last.entries[word] = true
-	}
-	return last
-}
-
-// isExempt reports whether a file of the extraction directory needs no backup. last may be nil.
-func (t *attempt) isExempt(last *lastUnpacking, name string, info fs.FileInfo) bool {
-	switch {
-	case t.backup != nil:
-		return false
-	case t.heldSecret(filepath.Join(t.extract, name)):
-		return true
-	case last == nil, last.at != 0 && info.ModTime().UnixNano() > last.at:
-		return false
-	}
-	top, _, _ := strings.Cut(name, "/")
-	return len(last.entries) == 0 || last.entries[url.PathEscape(top)] || last.entries[hiddenMark+fingerprint(top)]
-}
 
 // isStaged reports whether the staged tree has the same content under name.
 func (t *attempt) isStaged(staged *os.Root, name string, size int64) bool {

@@ -4,7 +4,6 @@ import (
 	"crypto/sha256"
 	"encoding/base64"
 	"fmt"
-	"strconv"
 	"strings"
 
 	"github.com/settle-cm/settle/model/disk"
@@ -20,14 +19,14 @@ type lastState struct {
 	version  string   // of the file at path: it needs no reading while this is the same
 	source   string   // download.Request.Source of the archive, "" when it is not known
 	entries  []string // at the top of the tree, as keepPresent writes them
-
-	unpackedAt int64 // in Unix nanoseconds; 0 if it is unknown, as up to 0.11
+	stamps   string   // of the unpacked files; see stampFiles
 }
 
 // nothing takes the place of an empty field.
 const nothing = "-"
 
-// String returns five fields, and unpackedAt if it is known. The fourth has the file's version, the query and the entries, separated by slashes.
+// String returns five fields, and a sixth if there are stamps. The fourth has the file's version, the query and the
+// entries, separated by slashes.
 func (l lastState) String() string {
 	address, query, hasQuery := strings.Cut(l.source, "?")
 	version := l.version
@@ -40,8 +39,8 @@ func (l lastState) String() string {
 			fields[i] = nothing
 		}
 	}
-	if l.unpackedAt != 0 {
-		fields = append(fields, strconv.FormatInt(l.unpackedAt, 10))
+	if l.stamps != "" {
+		fields = append(fields, l.stamps)
 	}
 	return strings.Join(fields, " ")
 }
@@ -50,12 +49,9 @@ func (l lastState) String() string {
 // version of settle wrote is as good as none.
 func parseLastState(text string) *lastState {
 	fields := strings.Fields(text)
-	var unpackedAt int64
+	var stamps string
 	if len(fields) == 6 {
-		var err error
-		if unpackedAt, err = strconv.ParseInt(fields[5], 10, 64); err == nil {
-			fields = fields[:5]
-		}
+		fields, stamps = fields[:5], fields[5]
 	}
 	if len(fields) != 5 {
 		return nil
@@ -67,7 +63,7 @@ func parseLastState(text string) *lastState {
 	}
 	parts := strings.Split(fields[3], "/")
 	l := &lastState{place: fields[0], unpacked: fields[1], kept: fields[2], version: parts[0], source: fields[4]}
-	l.unpackedAt = unpackedAt
+	l.stamps = stamps
 	if len(parts) > 1 {
 		l.entries = parts[2:]
 		if parts[1] != "" {

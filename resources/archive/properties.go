@@ -51,7 +51,7 @@ The old tree is exchanged for the new one in one step, so no reader finds half o
 	{Name: "cleanup", Kind: model.Bool, Default: "false", Meaning: "remove the archive after unpacking; needs extract_parent and creates", Example: "true"},
 	{
 		Name: "backup", Kind: model.Bool, Default: "only a file that settle has not written", Meaning: "keep the replaced or removed files in the backup of the run, as file does",
-		More:    "A file in extract_parent counts as settle's if it is not newer than the last unpacking, and that archive had its top-level entry. A file that keeps its content is never copied.",
+		More:    "A file in extract_parent counts as settle's if it has the size and the modification time that the last unpacking gave it. A file that keeps its content is never copied.",
 		Example: "false",
 	},
 	{Name: "owner", Kind: model.Line, Default: "the user who runs settle", Meaning: "user that owns the archive and everything that is unpacked, by name or number; an existing directory keeps its owner, unless purge is set", Example: "app"},
