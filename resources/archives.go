@@ -18,7 +18,7 @@ func archives(w World, purged, copies *sync.Map, treeOwners *kit.TreeOwners, uni
 	return archive.Options{
 		Disk: files.Disk(), Download: (&fetch.Client{Open: files.OpenSource}).Functions(), Format: unpack.Format,
 		UID: accounts.UID, GID: accounts.GID, StateDir: w.StateDir, Purged: purged, Copies: copies, TreeOwners: treeOwners, Redact: w.Redact,
-		BackupDir: w.backupDir(), ForbidsCopies: w.ForbidsCopies,
+		BackupDir: w.backupDir(), ForbidsCopies: w.ForbidsCopies, RedactState: w.RedactState,
 		Stage: func(path string, purge bool) (archive.Staging, error) {
 			s, err := files.NewStaging(path, purge)
 			if err != nil {

@@ -58,7 +58,9 @@ func (t *attempt) backUp(paths []string, isRemoval bool) error {
 	if len(paths) > 0 && t.BackupDir == "" {
 		return kit.ErrNoBackup
 	}
-	env := &kit.Env{Disk: t.Disk, Redact: t.Redact, StateDir: t.StateDir, BackupDir: t.BackupDir}
+	env := &kit.Env{
+		Disk: t.Disk, Redact: t.Redact, RedactState: t.RedactState, StateDir: t.StateDir, BackupDir: t.BackupDir,
+	}
 	var usual, declared []string
 	declaredEnv := env
 	for _, path := range paths {

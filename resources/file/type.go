@@ -9,7 +9,7 @@ import (
 func Type(opts Options) model.Type {
 	w := &world{Options: opts, env: &kit.Env{
 		Disk: opts.Disk, Run: opts.Run, Command: opts.Command, SearchPath: opts.SearchPath, LookPath: opts.LookPath, Argv: opts.Argv, Join: opts.Join,
-		Key: opts.Key, Redact: opts.Redact, StateDir: opts.StateDir, BackupDir: opts.BackupDir,
+		Key: opts.Key, Redact: opts.Redact, RedactState: opts.RedactState, StateDir: opts.StateDir, BackupDir: opts.BackupDir,
 	}}
 	if opts.Disk.ExpectLabels != nil {
 		opts.Disk.ExpectLabels(w.listLabelled)

@@ -22,7 +22,7 @@ func (r *run) saveHealthChecks() error {
 	}
 	var unsaved error
 	if store.Travels {
-		secrets, key := r.l.NewPortableSecrets(), journal.Key(store.Dir)(true)
+		secrets, key := r.l.FindPortableSecrets(), journal.Key(store.Dir)(true)
 		apply.HideSecrets = func(form []byte) []byte {
 			form, err := secrets.ReferInCheck(form, key)
 			unsaved = cmp.Or(unsaved, err)

@@ -28,7 +28,7 @@ func (o *Options) Decode(b *model.Body) model.Spec {
 	var s *spec
 	if b.Has("command") {
 		ask, command := o.DecodeCommand(b)
-		s = &spec{ask: ask, form: command.listFields().encode()}
+		s = &spec{ask: ask, form: command.listFields().encode(), environ: command.Environment}
 	} else {
 		s = o.decodeURL(b)
 	}
@@ -84,9 +84,10 @@ func (o *Options) restore(f fields, form []byte) (model.FactReader, error) {
 
 // spec is a health check. Check and Run exist only to satisfy model.Spec, and are never called.
 type spec struct {
-	ask    Ask
-	form   []byte
-	inputs []string
+	ask     Ask
+	form    []byte
+	inputs  []string
+	environ []string
 }
 
 func (s *spec) Read(ctx context.Context) model.Reading { return s.ask(ctx) }
@@ -94,7 +95,9 @@ func (s *spec) Read(ctx context.Context) model.Reading { return s.ask(ctx) }
 // Form returns the serialized health check, or nil if the check is `sensitive`. It implements model.StorableCheck.
 func (s *spec) Form() []byte { return s.form }
 
-func (s *spec) About() model.About { return model.About{Guarded: true, Inputs: s.inputs} }
+func (s *spec) About() model.About {
+	return model.About{Guarded: true, Inputs: s.inputs, Environ: s.environ}
+}
 
 func (*spec) Check(context.Context, model.Ask) (model.Decision, error) { return model.Decision{}, nil }
 

@@ -354,7 +354,7 @@ func (p *piece) Run(ctx context.Context, stage model.Stage) (effect model.Effect
 	var traces []model.Trace
 	var marks string
 	p.writer.HasSecret = p.createsPrivate()
-	p.writer.BacksUpInState = !p.sensitive && !p.findSecrecy().hasSecret && !strings.Contains(stage.LastState, hadSecret)
+	p.writer.BacksUpInState = !p.sensitive && !p.findSecrecy().isKeptFromState && !strings.Contains(stage.LastState, hadSecret)
 	err = p.writer.Edit(ctx, p.path, &effect, func(f kit.File) (string, error) {
 		r, err := p.edit(f)
 		marks = p.listMarks(r, stage.LastState)

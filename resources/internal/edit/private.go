@@ -12,7 +12,8 @@ type secrecy struct {
 	hasSecret bool // a line or block for the file contains a secret
 	isClosed  bool // a parent directory is not world-searchable
 
-	insertsSecret bool // a line or block is sensitive, or has a secret in an inserted value
+	insertsSecret   bool // a line or block is sensitive, or has a secret in an inserted value
+	isKeptFromState bool // a line or block is sensitive, or has a secret that the state must not contain
 }
 
 // findSecrecy caches its result per file.
@@ -22,12 +23,15 @@ func (p *piece) findSecrecy() secrecy {
 		pieces := p.editor.pieces[p.resolved]
 		found = secrecy{
 			hasSecret: slices.ContainsFunc(pieces, (*piece).containsSecret), isClosed: p.isInClosedDirectory(),
-			insertsSecret: slices.ContainsFunc(pieces, (*piece).insertsSecret),
+			insertsSecret:   slices.ContainsFunc(pieces, (*piece).insertsSecret),
+			isKeptFromState: slices.ContainsFunc(pieces, (*piece).isKeptFromState),
 		}
 		p.editor.secrecy.Store(p.resolved, found)
 	}
 	return found.(secrecy)
 }
+
+func (p *piece) isKeptFromState() bool { return p.sensitive || p.editor.env.IsKeptFromState(p.text) }
 
 func (p *piece) insertsSecret() bool {
 	return p.sensitive || p.value.InsertsSecret(p.editor.env.Redact)

@@ -29,9 +29,12 @@ func (e *Env) ForDeclaredBackup(path string, heldSecret bool) *Env {
 	return &inState
 }
 
-// containsSecret reports whether a file at or below path contains a secret of the manifest.
+// IsKeptFromState reports whether the state travels, and text contains a declared secret or a token.
+func (e *Env) IsKeptFromState(text string) bool { return e.RedactState.Redact(text) != text }
+
+// containsSecret reports whether a file at or below path contains a secret that the state must not contain.
 func (e *Env) containsSecret(path string) (found bool) {
-	if e.Redact == nil {
+	if e.RedactState == nil {
 		return false
 	}
 	_ = filepath.WalkDir(path, func(name string, entry fs.DirEntry, err error) error { // the backup reports errors
@@ -49,7 +52,7 @@ func (e *Env) fileContainsSecret(path string) bool {
 		return false
 	}
 	defer file.Close()
-	redact := e.Redact()
+	redact := e.RedactState()
 	var pending []byte // the bytes that redact has not returned yet
 	for chunk := make([]byte, 64<<10); err == nil; {
 		var n int

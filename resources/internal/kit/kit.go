@@ -48,7 +48,9 @@ type Env struct {
 	BackupDir string         // this run's backups; "" if the run keeps no state
 	Root      bool           // settle runs as root
 	Setypes   *sync.Map      // maps a path to its declared SELinux type; may be nil
-	Login     string         // the ssh user in a remote plan without --next-login; otherwise ""
+	// RedactState is like Redact, but also removes undeclared tokens. It is nil unless the state travels.
+	RedactState model.Redactor
+	Login       string // the ssh user in a remote plan without --next-login; otherwise ""
 
 	TestsAccess, HasAccess func() bool                                                         // see resources.World
 	HandOver               func(ctx context.Context, isPreview bool) (isMeant, hasWorked bool) // see resources.World

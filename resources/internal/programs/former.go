@@ -67,7 +67,8 @@ func (r *resource) reverse(c *change, have state, ask model.Ask) *model.Reversal
 	if lasting != "" { // a plan that lifts an undo hold has no ownership record, but needs Goal
 		return &model.Reversal{Lasting: lasting, Goal: r.sumGoal(c, have)}
 	}
-	s := model.Subject{Object: r.object, Reverser: Reverser, Detail: r.withoutNewSecrets(former).encode(proof), IsGate: len(have[saysGate]) > 0}
+	detail := r.withoutNeedlessSecrets(former, have).encode(proof)
+	s := model.Subject{Object: r.object, Reverser: Reverser, Detail: detail, IsGate: len(have[saysGate]) > 0}
 	s.Account = cmp.Or(have[saysGate]...)
 	s.HasSecret = have.isPresent() && r.replacesSecret(c, former.Values)
 	if c.lost != "" {

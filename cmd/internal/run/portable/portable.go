@@ -62,6 +62,9 @@ func (v variable) rank() int {
 // AreIn reports whether text contains a secret.
 func (s *Secrets) AreIn(text string) bool { return s.redactor.Redact(text) != text }
 
+// Stream returns a filter that redacts the secrets; see model.Redactor.
+func (s *Secrets) Stream() func(chunk []byte, end bool) []byte { return s.redactor.Stream() }
+
 // AreInCommand reports whether a stored command contains a secret, or sets a variable whose name suggests a secret.
 func (s *Secrets) AreInCommand(stored string) (found bool) {
 	exec.MapStoredValues(stored, func(text string) string {

@@ -3,22 +3,27 @@ package scope
 import (
 	"os"
 	"path/filepath"
+	"slices"
+	"sync"
 
 	"github.com/settle-cm/settle/cmd/internal/ci"
+	"github.com/settle-cm/settle/cmd/internal/project"
+	"github.com/settle-cm/settle/cmd/internal/redact"
 	"github.com/settle-cm/settle/cmd/internal/run/portable"
+	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/journal"
 )
 
 func (p *Project) travels(dir string) bool { return Travels(dir, filepath.Dir(p.Report.Manifest)) }
 
 // Travels reports whether the state in dir may be copied to where others can read it; see journal.Store.Travels.
-// project is the directory of the manifest.
-func Travels(dir, project string) bool {
+// manifestDir is the directory of the manifest.
+func Travels(dir, manifestDir string) bool {
 	if dir == "" {
 		return false
 	}
-	project, err := filepath.Abs(project)
-	return ci.Detect(os.Getenv).IsJob || err == nil && journal.IsInProject(dir, project)
+	manifestDir, err := filepath.Abs(manifestDir)
+	return ci.Detect(os.Getenv).IsJob || err == nil && journal.IsInProject(dir, manifestDir)
 }
 
 // LocateState is like project.Loaded.LocateState, and also sets Travels.
@@ -28,12 +33,47 @@ func (p *Project) LocateState(dir string) (journal.Store, error) {
 	return store, err
 }
 
-// NewPortableSecrets returns the secrets of the latest load, which a state that travels must not contain. A value of
-// --var counts as its environment variable, because `settle undo` and `settle check` have no such flag.
-func (p *Project) NewPortableSecrets() *portable.Secrets {
+// secretsCache has the result of FindPortableSecrets for one load.
+type secretsCache struct {
+	mu      sync.Mutex
+	loaded  *project.Loaded
+	secrets *portable.Secrets
+}
+
+// FindPortableSecrets returns the secrets of the latest load, which a state that travels must not contain.
+func (p *Project) FindPortableSecrets() *portable.Secrets {
+	c := &p.portableSecrets
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.loaded != p.Loaded {
+		c.loaded, c.secrets = p.Loaded, portable.NewSecrets(slices.Concat(p.Secrets, p.listCheckTokens()), p.listEnviron())
+	}
+	return c.secrets
+}
+
+// listEnviron returns the environment, and each --var as its environment variable, because `settle undo` and
+// `settle check` have no such flag.
+func (p *Project) listEnviron() []string {
 	environ := os.Environ()
 	for _, v := range p.Source.Vars {
 		environ = append(environ, portable.VariablePrefix+v.Key+"="+v.Text)
 	}
-	return portable.NewSecrets(p.Secrets, environ)
+	return environ
+}
+
+// listCheckTokens returns the values that a check or an alert gets in a variable whose name suggests a secret.
+func (p *Project) listCheckTokens() (tokens []string) {
+	if p.Whole == nil {
+		return nil
+	}
+	checks := slices.Clone(p.Whole.Checks)
+	for _, alert := range p.Whole.Alerts {
+		checks = append(checks, alert.Check)
+	}
+	for _, check := range checks {
+		if spec, ok := check.Spec.(model.Spec); ok {
+			tokens = append(tokens, redact.ListEnvironSecrets(spec.About().Environ)...)
+		}
+	}
+	return tokens
 }

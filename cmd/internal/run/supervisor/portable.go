@@ -1,31 +1,17 @@
 package supervisor
 
 import (
-	"sync"
-
 	"github.com/settle-cm/settle/cmd/internal/health"
-	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/run/portable"
 	"github.com/settle-cm/settle/providers/journal"
 )
 
-// newSecretsGetter returns the function for undo.Recorder.Portable, or nil if the state does not travel. A reload of
-// the manifest can add secrets.
+// newSecretsGetter returns the function for undo.Recorder.Portable, or nil if the state does not travel.
 func (s *Supervisor) newSecretsGetter() func() *portable.Secrets {
 	if !s.run.State().Travels {
 		return nil
 	}
-	var mu sync.Mutex
-	var loaded *project.Loaded
-	var secrets *portable.Secrets
-	return func() *portable.Secrets {
-		mu.Lock()
-		defer mu.Unlock()
-		if p := s.run.Project; p.Loaded != loaded {
-			loaded, secrets = p.Loaded, p.NewPortableSecrets()
-		}
-		return secrets
-	}
+	return s.run.Project.FindPortableSecrets
 }
 
 // readQuestions returns the stored health checks for an undo record. If the state travels, it removes the secrets that

@@ -28,6 +28,11 @@
       shows: [password differs, "all on sh'o p.*"]
       undone: sh as "CREATE OR REPLACE TABLE \`sh'o p\`.t (n int)" && ! sh as 'SELECT 1' 2
       verify: sh as "SELECT * FROM \`sh'o p\`.t" 2 && ! sh as "DROP TABLE \`sh'o p\`.t" 2 && ! sh as 'SELECT 1'
+    - do: | # an undo record does not have the unchanged password
+        sed -i 's/SELECT, insert ON/SELECT ON/' settle.yaml
+      verify: |
+        test -z "$(grep -r hunter2-of-my state; cat state/*/undo/*/log | grep -o '"state":"[^"]*' | cut -c10- | base64 -d | grep hunter2-of-my)"
+      undone: sh as 'INSERT INTO stats.visits VALUES (2)' 2
     - resources: |
         - mysql_user: [app: {password: hunter2-of-my-app, grants: ['all on a_5%\b.*', "all on log_*.*"]}]
       do: mariadb -e "CREATE USER app@localhost; GRANT ALL ON a_5.* TO app@localhost"

@@ -37,6 +37,11 @@
       shows: [password differs]
       verify: sh login 2 && ! sh login
       undone: sh login && ! sh login 2
+    - do: | # an undo record does not have the unchanged password
+        sed -i 's/createdb: true/createdb: false/' settle.yaml
+      verify: |
+        test -z "$(grep -r hunter2-of-pg state; cat state/*/undo/*/log | grep -o '"state":"[^"]*' | cut -c10- | base64 -d | grep hunter2-of-pg)"
+      undone: sh login 2
     - resources: |
         - postgres_role: [restored: {password: hunter2-of-pg}]
       do: su postgres -c "psql -Xq -c \"CREATE ROLE restored LOGIN PASSWORD 'md5$(printf hunter2-of-pgrestored | md5sum | cut -c -32)'\""
