@@ -11,18 +11,21 @@ import (
 // accepts two forms, in any case, and ignores properties after the name.
 var maskCommand = model.Pattern(`(?i)::add-mask(?: [^\r\n]*?)??::|##\[add-mask(?: [^\]\r\n]*)?\]`)
 
-// hasMaskName reports whether text has add-mask in any case. It is much faster than maskCommand.
+// hasMaskName reports whether text has add-mask in any case. It is much faster than maskCommand. It searches for the
+// last letter, which is the rarest in a dump.
 func hasMaskName(text []byte) bool {
-	const name, before = "add-mask", len("add")
-	for len(text) >= len(name) {
-		at := bytes.IndexByte(text[before:], '-')
-		if at < 0 || at+len(name) > len(text) {
-			break
+	const name = "add-mask"
+	for _, last := range []byte("kK") {
+		for rest := text; len(rest) >= len(name); {
+			at := bytes.IndexByte(rest[len(name)-1:], last)
+			if at < 0 {
+				break
+			}
+			if bytes.EqualFold(rest[at:at+len(name)], []byte(name)) {
+				return true
+			}
+			rest = rest[at+1:]
 		}
-		if bytes.EqualFold(text[at:at+len(name)], []byte(name)) {
-			return true
-		}
-		text = text[at+1:]
 	}
 	return false
 }
