@@ -12,6 +12,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/project/argfiles"
 	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
 	"github.com/settle-cm/settle/cmd/internal/remote/operator"
+	"github.com/settle-cm/settle/cmd/internal/run/scope"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/providers/facts"
 )
@@ -43,7 +44,6 @@ func (a *app) declaredByOthers(ctx context.Context, paths []string) func(variabl
 // inputs reads the values that the flags name, for these manifests.
 func (a *app) inputs(ctx context.Context, f valueFlags, paths ...string) project.Values {
 	in := project.Values{Inputs: manifests.Inputs{Vars: convertGiven(f.Var), Facts: convertGiven(f.Fact), Host: a.host, Elsewhere: a.declaredByOthers(ctx, paths)}}
-	a.addVariableSecrets(f.Var)
 	in.AnsibleFact = func(name string) any { return facts.ForAnsible(ctx, name) }
 	in.AnsibleManaged = operator.FindManaged
 	in.Inventory = sync.OnceValue(operator.FleetInventory)
@@ -68,6 +68,7 @@ func (a *app) inputs(ctx context.Context, f valueFlags, paths ...string) project
 		in.FactFiles = append(in.FactFiles, a.valueFile(ctx, &in, "--facts-file", path))
 	}
 	a.caller.supplyValues(&in)
+	a.environSecrets.Add(scope.ListGivenTokens(&in.Inputs)...)
 	return in
 }
 

@@ -49,10 +49,3 @@ func (a *app) findEnvironSecrets(send func([]string)) {
 	a.environSecrets = &redact.Set{OnAdd: send}
 	a.environSecrets.Add(redact.ListEnvironSecrets(os.Environ())...)
 }
-
-// addVariableSecrets adds the values of --var whose names look secret, such as api_token.
-func (a *app) addVariableSecrets(given []assignment) {
-	for _, v := range given {
-		a.environSecrets.Add(redact.ListEnvironSecrets([]string{v.Key + "=" + v.Text})...)
-	}
-}

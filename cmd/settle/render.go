@@ -6,6 +6,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/project"
+	"github.com/settle-cm/settle/cmd/internal/redact"
 	"github.com/settle-cm/settle/cmd/internal/report/publish"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
 	"github.com/settle-cm/settle/manifests"
@@ -40,6 +41,9 @@ func (c *renderCommand) run(a *app) []exit.Ending {
 	l := a.loadAlone(c.Manifest, project.LoadOptions{Mode: mode.Render, Strict: c.Strict}, c.valueFlags)
 	if l.Refused != nil {
 		return []exit.Ending{a.reportRefusal(l, c.Output)}
+	}
+	for _, r := range l.Whole.Resources {
+		a.environSecrets.Add(redact.ListEnvironSecrets(r.Spec.About().Environ)...)
 	}
 	source := l.Source
 	source.Redacted = a.environSecrets.List()

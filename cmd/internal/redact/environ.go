@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 	"unicode/utf8"
+
+	"github.com/settle-cm/settle/model/secret"
 )
 
 // secretSuffixes are the name suffixes of environment variables that usually contain a secret.
@@ -25,4 +27,12 @@ func ListEnvironSecrets(environ []string) (values []string) {
 		}
 	}
 	return values
+}
+
+// ListContained returns the values that text contains, plain or escaped.
+func ListContained(values []string, text string) []string {
+	return slices.DeleteFunc(slices.Clone(values), func(value string) bool {
+		redactor, _ := secret.New([]string{value})
+		return redactor.Redact(text) == text
+	})
 }

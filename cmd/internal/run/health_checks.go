@@ -15,10 +15,11 @@ func (r *run) saveHealthChecks() error {
 	if !r.ownsState() {
 		return nil
 	}
-	store := r.l.Store
+	store, tokens := r.l.Store, r.l.ListTokens()
 	apply := health.Apply{
 		Manifest: r.scope.FindWhole(), Types: r.l.Types, Report: &r.l.Report, Secrets: redact.WithFields(r.l.Secrets),
 		IsWhole: r.Selection.SelectsAll() && r.isComplete(), IsHeld: undo.DecodeHolds(store.ReadHold()).ApplyToFullRuns(),
+		FindTokens: func(form []byte) []string { return redact.ListContained(tokens, string(form)) },
 	}
 	var unsaved error
 	if store.Travels {

@@ -46,6 +46,12 @@ var secretPlaces = []secretPlace{
 	{"check", `exec: [check: {command: "true", undo: skip}]`},
 	{"inherited", `exec: [inherited: {command: printenv LOGIN, undo: printenv LOGIN}]`},
 	{"guessed", `exec: [guessed: {command: printenv NPM_TOKEN, logoutput: true, undo: skip}]`},
+	{"given", `exec: [given: {command: "echo ${var.api_token}", logoutput: true, undo: "echo ${var.api_token}"}]`},
+	{"own", `exec: [own: {command: "echo Zqownx0Kw7-key", environment: {API_KEY: Zqownx0Kw7-key}, undo: skip}]`},
+	{"stdin", `exec: [stdin: {command: cat, stdin: "SECRET", logoutput: true, undo: skip}]`},
+	{"mask", `exec: [mask: {command: cat mask.txt, logoutput: true, undo: skip}]`},
+	{"sensitive", `exec: [sensitive: {command: cat hidden.txt none, sensitive: true, ignore_failure: true, undo: skip}]`},
+	{"unlogged", `exec: [unlogged: {command: cat hidden.txt none, logoutput: false, ignore_failure: true, undo: skip}]`},
 	{"url", `exec: ["echo https://ana:ZqurlxKw7@example.net/a": {undo: skip}]`},
 }
 
@@ -65,6 +71,7 @@ checks:
     patience: 0
 vars:
   version: {required: true}
+  api_token: ""
 %s
 resources:
   - file: [version: {path: ../live/version, content: "${var.version}"}]
@@ -168,6 +175,8 @@ func (h *secretHistory) secret(place string) string {
 func (h *secretHistory) prepare() {
 	h.write("project/template.txt", "key ${var.template}\n")
 	h.write("project/template.j2", "key {{ jinja }}\n")
+	h.write("project/mask.txt", "::add-mask::Zqmaskx0Kw7\nZqmaskx0Kw7\n")
+	h.write("project/hidden.txt", "Zqhiddenx0Kw7\n")
 	h.write("live/foreign", "written by hand\n")
 	h.write("live/lines", "user=ana\n")
 	h.write("live/blocks", "user=ana\n")
@@ -205,6 +214,7 @@ func (h *secretHistory) run(arguments string) int {
 			cmd.Env = append(cmd.Env, "SETTLE_VAR_"+value)
 		}
 	}
+	h.giveToken(cmd, takesFlags)
 	out, _ := cmd.CombinedOutput() // the caller tests the exit code
 	h.t.Logf("$ settle %s", arguments)
 	h.output = string(out)
@@ -212,6 +222,20 @@ func (h *secretHistory) run(arguments string) int {
 	h.searchFiles(h.state)
 	h.searchFiles(filepath.Join(h.dir, "out"))
 	return cmd.ProcessState.ExitCode()
+}
+
+// giveToken sets api_token, which is not declared as a secret. Only plan and apply get it, so undo cannot guess it.
+func (h *secretHistory) giveToken(cmd *exec.Cmd, takesFlags bool) {
+	token := fmt.Sprintf("Zqgivenx%dKw7", h.release)
+	switch {
+	case takesFlags && h.random.IntN(2) == 0:
+		cmd.Args = append(cmd.Args, "--var", "api_token="+token)
+	case takesFlags:
+		h.write("token.yaml", "api_token: "+token)
+		cmd.Args = append(cmd.Args, "--var-file", "../token.yaml")
+	case slices.Contains(cmd.Args, "--plan"):
+		cmd.Env = append(cmd.Env, "SETTLE_VAR_api_token="+token)
+	}
 }
 
 func (h *secretHistory) expect(code int, arguments string) {
@@ -298,6 +322,7 @@ func (h *secretHistory) kill() {
 
 func (h *secretHistory) undo() {
 	h.deploy()
+	h.run("task --force word guessed mask unlogged")
 	h.deploy()
 	h.expect(0, "undo --dry-run -v")
 	h.expect(0, "undo --yes -o "+h.choose("text", "json"))

@@ -46,7 +46,7 @@ func (p *Project) FindPortableSecrets() *portable.Secrets {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.loaded != p.Loaded {
-		c.loaded, c.secrets = p.Loaded, portable.NewSecrets(slices.Concat(p.Secrets, p.listCheckTokens()), p.listEnviron())
+		c.loaded, c.secrets = p.Loaded, portable.NewSecrets(slices.Concat(p.Secrets, p.ListTokens()), p.listEnviron())
 	}
 	return c.secrets
 }

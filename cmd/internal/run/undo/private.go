@@ -106,9 +106,7 @@ func (c *Recorder) addSplit(e *entry) error {
 		lines = append(append(lines, '\n'), line...) // a kill may have truncated the previous line
 		public.Items[i] = it.withoutPrivatePart(c.Portable())
 	}
-	if len(e.Secrets) > 0 {
-		public.Secrets, public.OmitsSecrets = nil, true
-	}
+	public.Secrets, public.OmitsSecrets = nil, e.OmitsSecrets || slices.ContainsFunc(e.Secrets, c.hasSecret)
 	if err := appendPrivate(locatePrivate(c.record.log.dir), lines); err != nil {
 		return fmt.Errorf("write the record for undo in %s: %w", journal.LocatePrivate(), model.WithoutPath(err))
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/settle-cm/settle/cmd/internal/redact"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/secret"
 )
@@ -24,10 +25,11 @@ func (c *Recorder) noteSecrets(e *entry, r *model.Resource, checked *model.Resul
 	if !r.Sensitive && slices.ContainsFunc(e.Step.Items, isScriptItem) {
 		e.Step.Reason = c.Redact(checked.Reason)
 	}
+	e.Secrets = c.listTokensInCommands(e)
 	if len(secrets) == 0 {
 		return
 	}
-	e.Secrets = c.listPlaintextSecrets(e, secrets)
+	e.Secrets = append(e.Secrets, c.listPlaintextSecrets(e, secrets)...)
 	e.OmitsSecrets = slices.ContainsFunc(e.Items, func(it *item) bool { return it.mayShowSecret(c.Redact) })
 	for i, it := range e.Items {
 		if it.runsProgram() || c.hasSecret(string(it.Former.State)) {
@@ -95,6 +97,16 @@ func (c *Recorder) listPlaintextSecrets(e *entry, secrets []string) (found []str
 		found = append(found, parts...)
 	}
 	return slices.DeleteFunc(found, func(part string) bool { return slices.Contains(c.record.Secrets, part) })
+}
+
+// listTokensInCommands returns the values of c.Tokens that appear in the undo commands of e.
+func (c *Recorder) listTokensInCommands(e *entry) (found []string) {
+	for _, it := range e.Items {
+		if it.Kind == model.ObjectCommand && c.Tokens != nil {
+			found = append(found, redact.ListContained(c.Tokens(), it.Detail)...)
+		}
+	}
+	return found
 }
 
 // runsProgram reports whether restoring the item runs an external program, whose output may contain anything.
