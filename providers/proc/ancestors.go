@@ -33,8 +33,8 @@ func HasOwnStdout() bool {
 }
 
 // IsStderrRedirectedBelow finds the topmost ancestor that was started with settle's value of an environment variable.
-// It reports whether settle's standard error is neither of that process's two outputs. Without such an ancestor, or if
-// the system does not show its outputs, it reports false.
+// It reports whether settle's standard error is neither of that process's two outputs, or is a pipe to a child of that
+// process. Without such an ancestor, or if the system does not show its outputs, it reports false.
 func IsStderrRedirectedBelow(variable string) bool {
 	value := os.Getenv(variable)
 	if value == "" {
@@ -44,7 +44,8 @@ func IsStderrRedirectedBelow(variable string) bool {
 	for _, pid := range slices.Backward(listAncestors()) {
 		if bytes.Contains(append([]byte{0}, readEnvironBlock(pid)...), entry) {
 			top := readStreams(pid)
-			return top != streams{} && !slices.Contains([]string{top.stdout, top.stderr}, own)
+			isOther := top != streams{} && !slices.Contains([]string{top.stdout, top.stderr}, own)
+			return isOther || isPipeToChild(pid, own)
 		}
 	}
 	return false

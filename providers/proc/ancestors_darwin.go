@@ -43,6 +43,9 @@ func identifyFile(pid, fd int) string {
 	return ""
 }
 
+// isPipeToChild always reports false, because identifyFile differs for the two ends of a pipe.
+func isPipeToChild(int, string) bool { return false }
+
 // readEnvironBlock returns the arguments and the initial environment of a process, with a NUL after each entry. The
 // system hides the environment of some processes.
 func readEnvironBlock(pid int) []byte {
