@@ -14,11 +14,12 @@ import (
 )
 
 // archives returns the download and unpack functions for the `archive` type.
-func archives(w World, purged, copies *sync.Map, treeOwners *kit.TreeOwners, units unitLoader) archive.Options {
+func archives(w World, env *kit.Env, purged, copies *sync.Map, treeOwners *kit.TreeOwners, units unitLoader) archive.Options {
 	return archive.Options{
 		Disk: files.Disk(), Download: (&fetch.Client{Open: files.OpenSource}).Functions(), Format: unpack.Format,
 		UID: accounts.UID, GID: accounts.GID, StateDir: w.StateDir, Purged: purged, Copies: copies, TreeOwners: treeOwners, Redact: w.Redact,
 		BackupDir: w.backupDir(), ForbidsCopies: w.ForbidsCopies, RedactState: w.RedactState,
+		DeclaresSecret: env.SecretFiles.Has,
 		Stage: func(path string, purge bool) (archive.Staging, error) {
 			s, err := files.NewStaging(path, purge)
 			if err != nil {

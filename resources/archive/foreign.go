@@ -104,9 +104,14 @@ func (v *view) hasKnownFile(path string) bool {
 	return v.last.version == fileVersion(path, v.kept) || v.keptSum != "" && v.keptSum == v.last.kept
 }
 
-// heldSecret reports whether another resource has created the file with a secret.
-func (a *archive) heldSecret(path string) bool {
-	return a.findProof != nil && kit.ProvesSecret(a.findProof(model.PathObject(path)))
+// heldSecret reports whether another resource has put a secret into the file. Before the first unpacking, a declared
+// secret does not count, because the file at that path is still somebody else's.
+func (t *attempt) heldSecret(path string) bool {
+	if t.findProof != nil && kit.ProvesSecret(t.findProof(model.PathObject(path))) {
+		return true
+	}
+	wasUnpacked := t.view.last != nil && t.view.last.unpacked != ""
+	return wasUnpacked && t.DeclaresSecret != nil && t.DeclaresSecret(path)
 }
 
 // backUpTree backs up the files that the staged tree replaces by other content, or that `purge` removes. names are the

@@ -43,6 +43,8 @@ type Options struct {
 	Copies *sync.Map
 	// TreeOwners gets the directories with recurse_owner. It may be nil.
 	TreeOwners *kit.TreeOwners
+	// SecretFiles gets the path of each resource. It may be nil.
+	SecretFiles *kit.SecretFiles
 	// Setypes gets the setype of each path that has one. It may be nil.
 	Setypes *sync.Map
 	// EditedBy names a resource that owns a piece of a file, with its place, or returns "". It may be nil.

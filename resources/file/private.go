@@ -38,4 +38,9 @@ func (f *file) chooseSecretMode() *uint32 {
 	return new(uint32(0o600))
 }
 
+// hasSecretContent reports whether the declared content or the copied source has a secret.
+func (f *file) hasSecretContent() bool {
+	return f.declaresSecret() || f.copiesSecret(&comparison{desired: f.desired()})
+}
+
 func (f *file) insertsSecret() bool { return f.content != nil && f.declared.InsertsSecret(f.w.Redact) }

@@ -120,6 +120,9 @@ func (e *Editor) decode(b *model.Body) (*piece, textedit.Place) {
 		p.declared += "\x00" + name + "=" + b.Values[name].Text
 	}
 	p.resolved, p.isGuarded = e.resolve(p.path), b.Has("onlyif") || b.Has("unless")
+	if !b.Off {
+		e.env.SecretFiles.Declare(p.path, p.insertsSecret)
+	}
 	if disk.IsWithin(p.path, e.env.StateDir) {
 		b.Refuse("path", p.path+" is in the state directory of settle", "choose another place")
 	}

@@ -54,6 +54,8 @@ type Env struct {
 
 	TestsAccess, HasAccess func() bool                                                         // see resources.World
 	HandOver               func(ctx context.Context, isPreview bool) (isMeant, hasWorked bool) // see resources.World
+
+	SecretFiles *SecretFiles // may be nil
 }
 
 // programTimeout is the default timeout for `validate` commands and system programs.
