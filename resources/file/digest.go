@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"hash"
 	"io"
+	"os"
 
 	"github.com/settle-cm/settle/model/disk"
 )
@@ -25,7 +26,8 @@ const (
 	sumSource  = "source" // a content that came from a file
 	sumTarget  = "target"
 	sumTree    = "tree"
-	sumURL     = "url" // the checksum of a content that was downloaded
+	sumURL     = "url"   // the checksum of a content that was downloaded
+	sumStamp   = "stamp" // see stampFile
 )
 
 func (f *file) newHash(key []byte, of string) hash.Hash {
@@ -57,6 +59,16 @@ func (f *file) sumReader(key []byte, of string, r io.Reader) (string, error) {
 		return "", err
 	}
 	return encodeSum(h, sumLen), nil
+}
+
+// stampFile returns the sum of a file's size and modification time, or "" if the file is missing. It takes the place
+// of the content's sum for a file above sumBytes.
+func (f *file) stampFile(key []byte, path string) string {
+	info, err := os.Lstat(path)
+	if err != nil {
+		return ""
+	}
+	return f.sumText(key, sumStamp, fmt.Sprintf("%s\x00%d\x00%d", path, info.Size(), info.ModTime().UnixNano()))
 }
 
 // sumDeclared returns the sum of the declared content, target or tree, and which

@@ -90,11 +90,11 @@ func (s *foreignFiles) isExempt(c *comparison) bool {
 	case recorded == "" && s.lacksWritten(s.ask.LastState):
 		return s.hasOwnSecretMark() // without a list, the mark may be about any file of the tree
 	}
-	switch listed := s.written.find(s.file, c.path); listed {
-	case writtenSecret:
+	switch listed := s.written.find(s.file, c.path); {
+	case listed == writtenSecret:
 		return true
-	case writtenLarge:
-		return c.have.Size > sumBytes && !c.remove
+	case strings.HasPrefix(listed, writtenLarge):
+		return listed == writtenLarge+s.stampFile(s.w.Key(false), c.path)
 	default:
 		return s.matchesProof(c, listed) || s.matchesProof(c, recorded)
 	}
@@ -109,8 +109,7 @@ func (s *foreignFiles) hasOwnSecretMark() bool {
 	return findPathSum(state) == "" || s.isAboutPath(state) // 0.10 stored some marks without a path
 }
 
-// matchesLastState compares the resource's own file with the digest in its last state. A file above sumBytes has no
-// digest, and counts as settle's if the resource goes on managing its content.
+// matchesLastState compares the resource's own file with the digest or the stamp in its last state.
 func (s *foreignFiles) matchesLastState(c *comparison) bool {
 	key := s.w.Key(false)
 	last := s.parseLastState(key, s.ask.LastState)
@@ -119,8 +118,10 @@ func (s *foreignFiles) matchesLastState(c *comparison) bool {
 		return false
 	case last.summed == sumURL && c.haveSum.Hex != "":
 		return last.sum == s.sumText(key, sumURL, c.haveSum.String())
+	case last.summed == sumStamp:
+		return last.sum == s.stampFile(key, c.path)
 	case c.have.Size > sumBytes:
-		return last.sum == "" && c.hasContent()
+		return false
 	}
 	have, err := s.w.Disk.Open(c.path)
 	if err != nil {

@@ -79,6 +79,9 @@ func (f *file) lastStateText(ctx context.Context) string {
 	if err != nil {
 		return ""
 	}
+	if isLarge := summed != "" && sum == ""; isLarge {
+		summed, sum = sumStamp, f.stampFile(key, f.path)
+	}
 	if sum == "" {
 		summed, sum = noSum, noSum
 	}

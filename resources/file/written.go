@@ -12,13 +12,14 @@ import (
 // Only a file that settle has created has an ownership record with a fingerprint. So the last state of a tree lists
 // the other files that the tree has written. Without that list, each release would back up the previous release.
 
-// writtenFiles maps the sum of a path to the start of its fingerprint, to writtenSecret or to writtenLarge.
+// writtenFiles maps the sum of a path to the start of its fingerprint, to writtenSecret, or to writtenLarge and a
+// stamp.
 type writtenFiles map[string]string
 
 const (
 	writtenMark   = " written=" // begins the list in a last state; an empty list has it too
 	writtenSecret = "!"         // the file has a secret
-	writtenLarge  = "?"         // the file is too large for a digest
+	writtenLarge  = "?"         // the file is too large for a digest; the result of stampFile follows
 	writtenLen    = 8           // characters of a fingerprint that are kept
 )
 
@@ -58,6 +59,7 @@ func (w writtenFiles) find(f *file, path string) string {
 type writtenList struct {
 	*file
 	previous, next writtenFiles
+	large          []string // paths that get their stamp after Run has written them
 }
 
 func (f *file) newWrittenList(stage model.Stage) *writtenList {
@@ -84,7 +86,9 @@ func (l *writtenList) add(c *comparison) {
 	case l.copiesSecret(c):
 		entry = writtenSecret
 	}
-	if entry != "" {
+	if entry == writtenLarge {
+		l.large = append(l.large, c.path)
+	} else if entry != "" {
 		l.next[sumPathOf(c.path, l.w.Key(false))] = entry
 	}
 }
@@ -104,8 +108,14 @@ func (l *writtenList) appendTo(state string) string {
 	if l == nil {
 		return state
 	}
+	key := l.w.Key(false)
 	if state == "" {
-		state = l.sumPath(l.w.Key(false))
+		state = l.sumPath(key)
+	}
+	for _, path := range l.large {
+		if stamp := l.stampFile(key, path); stamp != "" {
+			l.next[sumPathOf(path, key)] = writtenLarge + stamp
+		}
 	}
 	entries := make([]string, 0, len(l.next))
 	for _, path := range slices.Sorted(maps.Keys(l.next)) {
