@@ -22,9 +22,10 @@ func stamp(name string, info fs.FileInfo) string {
 	return fingerprint(fmt.Sprintf("%s\x00%d\x00%d", name, info.Size(), info.ModTime().UnixNano()))[:stampLen]
 }
 
-// stampFiles returns the concatenated stamps of the files that were just unpacked.
+// stampFiles returns the concatenated stamps of the files that were just unpacked. It does so whatever `backup` says,
+// because the next release may have the default again.
 func (t *attempt) stampFiles(names []string) string {
-	if t.backup != nil || !t.stage.RemembersState {
+	if !t.stage.RemembersState {
 		return ""
 	}
 	var stamps strings.Builder
