@@ -271,6 +271,8 @@ func (p *piece) decideChange(ask model.Ask, f kit.File, r textedit.Result) model
 	d.Diff = p.editor.diff(f, r.Text, hidden, secrecy.hasSecret)
 	if isPrivate {
 		d.ShownDiff = kit.HideReadLines(d.Diff, p.isReplacement())
+	} else {
+		d.Notes = p.noteExposure(f, r)
 	}
 	if !f.Exists && p.createsPrivate() {
 		for i := range d.Leaves {

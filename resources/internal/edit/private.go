@@ -5,6 +5,8 @@ import (
 	"slices"
 
 	"github.com/settle-cm/settle/model/disk"
+	"github.com/settle-cm/settle/resources/internal/kit"
+	"github.com/settle-cm/settle/resources/internal/textedit"
 )
 
 // secrecy lists the reasons to omit context lines from a file's diffs.
@@ -39,6 +41,15 @@ func (p *piece) insertsSecret() bool {
 
 // createsPrivate reports whether a file that this edit creates gets mode 0600. A later edit may add the secret.
 func (p *piece) createsPrivate() bool { return p.create && p.findSecrecy().insertsSecret }
+
+// noteExposure returns a note if the edit writes a secret into an existing file. f must not be private.
+func (p *piece) noteExposure(f kit.File, r textedit.Result) []string {
+	if !f.Exists || r.Kind == textedit.Removed || !p.insertsSecret() {
+		return nil
+	}
+	return []string{"it has a secret, and everyone can read " + p.path +
+		`; declare a file resource for that path with mode: "0600", and as owner the user who reads it`}
+}
 
 // isInClosedDirectory reports whether a parent directory denies other users access to the file. Above the file's own
 // directory, directories that also contain the manifest are ignored, because projects often live in a private home.
