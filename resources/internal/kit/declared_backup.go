@@ -32,13 +32,14 @@ func (e *Env) ForDeclaredBackup(path string, heldSecret bool) *Env {
 // IsKeptFromState reports whether the state travels, and text contains a declared secret or a token.
 func (e *Env) IsKeptFromState(text string) bool { return e.RedactState.Redact(text) != text }
 
-// containsSecret reports whether a file at or below path contains a secret that the state must not contain.
+// containsSecret reports whether a file at or below path has a secret in its path or content.
 func (e *Env) containsSecret(path string) (found bool) {
 	if e.RedactState == nil {
 		return false
 	}
 	_ = filepath.WalkDir(path, func(name string, entry fs.DirEntry, err error) error { // the backup reports errors
-		if found = err == nil && entry.Type().IsRegular() && e.fileContainsSecret(name); found {
+		isFile := err == nil && entry.Type().IsRegular()
+		if found = e.IsKeptFromState(name) || isFile && e.fileContainsSecret(name); found {
 			return fs.SkipAll
 		}
 		return nil

@@ -2,6 +2,7 @@ package undo
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -24,6 +25,7 @@ import (
 // privatePart is one JSON line of the private log. The format is stable: keys may only be added.
 type privatePart struct {
 	Key     string        `json:"key"` // item.Private
+	Name    []byte        `json:"name,omitempty"`
 	Detail  string        `json:"detail,omitempty"`
 	State   []byte        `json:"state,omitempty"`
 	Grants  []model.Grant `json:"grants,omitempty"`
@@ -64,7 +66,7 @@ func (c *Recorder) describe(ctx context.Context, e *entry, it *item) (err error)
 	if err != nil || c.Portable == nil || it.Private != "" {
 		return err
 	}
-	if it.containsSecret(c.Portable()) {
+	if it.hasSecretName(c.Portable()) || it.containsSecret(c.Portable()) {
 		return c.makePrivate(e, it)
 	}
 	return nil
@@ -77,6 +79,12 @@ func (it *item) hasFileContent() bool {
 	}
 	info, err := os.Lstat(it.Name)
 	return err == nil && info.Mode().IsRegular()
+}
+
+// hasSecretName reports whether the object's name, such as its path, has a secret. If the resource's id has a secret
+// too, hiding the name gains nothing, because the whole state refers to that id.
+func (it *item) hasSecretName(secrets *portable.Secrets) bool {
+	return secrets.AreIn(it.Name) && !secrets.AreIn(it.ID)
 }
 
 // containsSecret reports whether the snapshot of anything but a regular file has a secret.
@@ -101,7 +109,7 @@ func (c *Recorder) addSplit(e *entry) error {
 		if it.Private == "" {
 			continue
 		}
-		part := privatePart{it.Private, it.Detail, it.Former.State, it.Former.Grants, e.Secrets}
+		part := privatePart{it.Private, []byte(it.Name), it.Detail, it.Former.State, it.Former.Grants, e.Secrets}
 		line, _ := json.Marshal(part)                // cannot fail for this type
 		lines = append(append(lines, '\n'), line...) // a kill may have truncated the previous line
 		public.Items[i] = it.withoutPrivatePart(c.Portable())
@@ -121,6 +129,9 @@ func (c *Recorder) addSplit(e *entry) error {
 func (it *item) withoutPrivatePart(secrets *portable.Secrets) *item {
 	public := *it
 	public.Former.State, public.Former.Grants = nil, nil
+	if it.hasSecretName(secrets) {
+		public.Name, public.RawName = hidden, nil
+	}
 	switch {
 	case it.Kind == model.ObjectPath: // Detail is a mark such as "removed"
 	case it.Kind == model.ObjectCommand && !it.HasSecret:
@@ -150,25 +161,21 @@ func appendPrivate(dir string, lines []byte) error {
 
 func isPrivate(it *item) bool { return it.Private != "" }
 
-// readPrivate completes the private items of a record that was read.
-func (r *Record) readPrivate() {
-	if !slices.ContainsFunc(r.items, isPrivate) {
-		return
-	}
-	parts := readPrivateParts(locatePrivate(r.log.dir))
-	for _, it := range r.items {
-		switch part, isThere := parts[it.Private]; {
-		case it.Private == "":
-		case isThere:
-			it.Detail, it.Former.State, it.Former.Grants = part.Detail, part.State, part.Grants
-			r.Secrets = append(r.Secrets, part.Secrets...)
-		case it.Variables != nil:
-			r.resolveVariables(it)
-		case it.Kind == model.ObjectPath:
-			it.unavailable = "its previous content is only on the machine that made the change"
-		default:
-			it.unavailable = "its undo has a secret that is only on the machine that made the change"
-		}
+// addPrivatePart completes a private item that was read from the state.
+func (r *Record) addPrivatePart(it *item, parts map[string]privatePart) {
+	switch part, isThere := parts[it.Private]; {
+	case isThere:
+		it.Name = cmp.Or(string(part.Name), it.Name)
+		it.Detail, it.Former.State, it.Former.Grants = part.Detail, part.State, part.Grants
+		r.Secrets = append(r.Secrets, part.Secrets...)
+	case it.Name == hidden:
+		it.unavailable = "its name or path has a secret that is only on the machine that made the change"
+	case it.Variables != nil:
+		r.resolveVariables(it)
+	case it.Kind == model.ObjectPath:
+		it.unavailable = "its previous content is only on the machine that made the change"
+	default:
+		it.unavailable = "its undo has a secret that is only on the machine that made the change"
 	}
 }
 
@@ -206,7 +213,7 @@ func (r *Record) markUnavailable(ctx context.Context, reversers map[string]model
 		if it.unavailable == "" || !it.canRestore() {
 			continue
 		}
-		if it.Kind == model.ObjectPath {
+		if it.Kind == model.ObjectPath && it.Name != hidden {
 			sum, err := it.readSum(ctx, reversers)
 			it.isRestored = err == nil && sum == it.Former.Sum
 		}
