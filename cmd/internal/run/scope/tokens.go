@@ -11,8 +11,10 @@ import (
 )
 
 // ListGivenTokens returns the values of --var and --var-file whose names suggest a secret, such as api_token.
-func ListGivenTokens(in *manifests.Inputs) []string {
-	var pairs []string
+func ListGivenTokens(in *manifests.Inputs) []string { return redact.ListEnvironSecrets(listGiven(in)) }
+
+// listGiven returns the values of --var and --var-file as NAME=VALUE.
+func listGiven(in *manifests.Inputs) (pairs []string) {
 	for _, v := range in.Vars {
 		pairs = append(pairs, v.Key+"="+v.Text)
 	}
@@ -27,7 +29,7 @@ func ListGivenTokens(in *manifests.Inputs) []string {
 			}
 		}
 	}
-	return redact.ListEnvironSecrets(pairs)
+	return pairs
 }
 
 // ListTokens returns the values of the environment, --var, --var-file and checks whose names suggest a secret. A later

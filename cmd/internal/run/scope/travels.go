@@ -51,12 +51,12 @@ func (p *Project) FindPortableSecrets() *portable.Secrets {
 	return c.secrets
 }
 
-// listEnviron returns the environment, and each --var as its environment variable, because `settle undo` and
-// `settle check` have no such flag.
+// listEnviron returns the environment, and each value of --var and --var-file as its environment variable, because
+// `settle undo` and `settle check` have no such flags.
 func (p *Project) listEnviron() []string {
 	environ := os.Environ()
-	for _, v := range p.Source.Vars {
-		environ = append(environ, portable.VariablePrefix+v.Key+"="+v.Text)
+	for _, pair := range listGiven(&p.Source.Inputs) {
+		environ = append(environ, portable.VariablePrefix+pair)
 	}
 	return environ
 }

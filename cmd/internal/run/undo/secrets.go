@@ -25,12 +25,13 @@ func (c *Recorder) noteSecrets(e *entry, r *model.Resource, checked *model.Resul
 	if !r.Sensitive && slices.ContainsFunc(e.Step.Items, isScriptItem) {
 		e.Step.Reason = c.Redact(checked.Reason)
 	}
-	e.Secrets = c.listTokensInCommands(e)
+	c.noteTokens(e, r, checked)
 	if len(secrets) == 0 {
 		return
 	}
 	e.Secrets = append(e.Secrets, c.listPlaintextSecrets(e, secrets)...)
-	e.OmitsSecrets = slices.ContainsFunc(e.Items, func(it *item) bool { return it.mayShowSecret(c.Redact) })
+	mayShowSecret := func(it *item) bool { return it.mayShowSecret(c.Redact) }
+	e.OmitsSecrets = e.OmitsSecrets || slices.ContainsFunc(e.Items, mayShowSecret)
 	for i, it := range e.Items {
 		if it.runsProgram() || c.hasSecret(string(it.Former.State)) {
 			e.Step.hide(len(c.record.items) + i)
@@ -60,8 +61,13 @@ func (c *Recorder) mayWriteSecret(it *item, r *model.Resource, checked *model.Re
 	if it.isContent() && !strings.Contains(checked.Diff, "\n@@") { // no diff was shown, as for a download, so the content is unknown
 		return true
 	}
-	shown := fmt.Sprint(checked.Diff, checked.Causes, r.Values)
+	shown := joinShown(r, checked)
 	return strings.Contains(shown, hidden) || c.hasSecret(shown)
+}
+
+// joinShown returns the values that a report shows of a change.
+func joinShown(r *model.Resource, checked *model.Result) string {
+	return fmt.Sprint(checked.Diff, checked.Causes, r.Values)
 }
 
 // hide marks item n as possibly containing a secret.
@@ -99,14 +105,26 @@ func (c *Recorder) listPlaintextSecrets(e *entry, secrets []string) (found []str
 	return slices.DeleteFunc(found, func(part string) bool { return slices.Contains(c.record.Secrets, part) })
 }
 
-// listTokensInCommands returns the values of c.Tokens that appear in the undo commands of e.
-func (c *Recorder) listTokensInCommands(e *entry) (found []string) {
-	for _, it := range e.Items {
-		if it.Kind == model.ObjectCommand && c.Tokens != nil {
-			found = append(found, redact.ListContained(c.Tokens(), it.Detail)...)
+// noteTokens keeps a later undo from printing the values of c.Tokens. It lists the tokens that an undo command in e
+// contains anyway. If the change has a token, it marks the other items, because their rollback would show that token.
+func (c *Recorder) noteTokens(e *entry, r *model.Resource, checked *model.Result) {
+	if c.Tokens == nil || len(c.Tokens()) == 0 {
+		return
+	}
+	for _, it := range e.Items { // not an earlier entry's item, whose command may be only in the private log
+		if it.Kind == model.ObjectCommand {
+			e.Secrets = append(e.Secrets, redact.ListContained(c.Tokens(), it.Detail)...)
 		}
 	}
-	return found
+	if len(redact.ListContained(c.Tokens(), joinShown(r, checked))) == 0 {
+		return
+	}
+	for _, n := range e.Step.Items {
+		if c.findItem(e, n).Kind != model.ObjectCommand {
+			e.Step.hide(n)
+			e.OmitsSecrets = true
+		}
+	}
 }
 
 // runsProgram reports whether restoring the item runs an external program, whose output may contain anything.
