@@ -67,7 +67,7 @@ var environmentVariables = []manpage.Entry{
 	{Name: "SETTLE_ACTION_AS_ROOT", Meaning: "set by the GitHub action for as-root: settle then does not warn that another user owns the checkout"},
 	{Name: "SETTLE_FAILED", Meaning: "set to 1 for the undo command of an exec that has failed or was killed"},
 	{Name: "SETTLE_RUN_ID", Meaning: "set for every command: the id of the run and the number of the resource, appended to a value that exists already"},
-	{Name: "SETTLE_REDIRECTED", Meaning: "set to 1 for the commands of a task whose standard output is redirected"},
+	{Name: "SETTLE_LOG_PIPE", Meaning: "set for a named command of a task: identifies its standard output, if that is a log"},
 	{Name: "SETTLE_PROP_NAME", Meaning: "set for the program of a type: the property NAME. SETTLE_CHANGED names those that differ. SETTLE_WRITTEN_NAME is the path of a file as the manifest writes it"},
 	{Name: "SETTLE_EDITION", Meaning: "set for the program of a type: always 3"},
 	{Name: "SETTLE_UPGRADE_VERSION", Meaning: "set for on_upgrade of a provision: the version to upgrade to"},

@@ -15,7 +15,6 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/project/argfiles"
 	"github.com/settle-cm/settle/cmd/internal/remote/operator"
 	"github.com/settle-cm/settle/cmd/internal/report/escape"
-	"github.com/settle-cm/settle/cmd/internal/report/joblog"
 	"github.com/settle-cm/settle/cmd/internal/report/publish"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
 	"github.com/settle-cm/settle/cmd/internal/report/terminal"
@@ -136,9 +135,6 @@ func (c *taskCommand) call(a *app, path string, words []string) []exit.Ending {
 	defer stop()
 	options := j.LoadOptions(a.inputs(ctx, j.values, path))
 	options.DefersRequired = true
-	if classifyStdout(publish.IsCI(j.report.CI)) == joblog.Redirected {
-		options.World.Environ = append(options.World.Environ, redirectedVariable+"=1")
-	}
 	l := a.load(ctx, path, options)
 	j.Task, j.Keep = &task.Call{}, journal.KeepAsBefore
 	if l.Refused == nil {

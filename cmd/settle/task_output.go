@@ -35,10 +35,6 @@ func (a *app) directTaskOutput(o *publish.Options, call *task.Call) {
 	o.Out, o.Color, o.Columns = a.err.Stream, a.err.Color, a.err.Columns
 }
 
-// redirectedVariable is set for the commands of a task whose standard output is redirected. They get two pipes, which a
-// nested call would otherwise take for the pipes of a CI runner.
-const redirectedVariable = "SETTLE_REDIRECTED"
-
 // classifyStdout returns whether standard output is a log or redirected. A runner gives a step two pipes, and a
 // pipeline inside the step replaces only the first. With --ci none, inCI is false, but the pipe may still be
 // a runner's.
@@ -49,13 +45,15 @@ func classifyStdout(inCI bool) joblog.Target {
 		return joblog.ToPerson
 	}
 	isJob, hasPipes := inCI || publish.IsCI("auto"), isPipe(os.Stdout) && isPipe(os.Stderr)
-	if !isJob || !hasPipes {
+	switch {
+	case proc.IsStdoutLogPipe():
+		return joblog.ToRunner
+	case task.MayBeNested(): // its two pipes are not the runner's
 		return joblog.Redirected
+	case isJob && hasPipes && !proc.HasOwnStdout():
+		return joblog.ToRunner
 	}
-	if os.Getenv(redirectedVariable) != "" || proc.HasOwnStdout() {
-		return joblog.Redirected
-	}
-	return joblog.ToRunner
+	return joblog.Redirected
 }
 
 // isPipe reports whether f is a pipe, or a socket, which Node.js uses in its place.

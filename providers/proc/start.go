@@ -86,7 +86,7 @@ func (p *process) spawn(ctx context.Context, c *model.Command, program string) e
 		defer syscall.Close(read)
 		_ = syscall.SetNonblock(p.stdin, true) // cannot fail on a pipe of ours
 	}
-	stdout := write
+	stdout, env := write, c.Env
 	if c.Reply > 0 {
 		if p.reply.fd, stdout, err = newPipe(); err != nil {
 			p.reply.fd = -1
@@ -101,6 +101,9 @@ func (p *process) spawn(ctx context.Context, c *model.Command, program string) e
 			return newStartError(program, err)
 		}
 		defer syscall.Close(stdout)
+		if c.Stdout.IsLog {
+			env = withLogPipe(env, stdout)
+		}
 	}
 	sys := childAttributes(&p.pidfd)
 	if u := c.User; u != nil && (int(u.UID) != os.Geteuid() || int(u.GID) != os.Getegid() || os.Geteuid() == 0) {
@@ -116,7 +119,7 @@ func (p *process) spawn(ctx context.Context, c *model.Command, program string) e
 		defer syscall.Close(stdout)
 	}
 	p.pid, err = forkWithRetry(ctx, c.Umask, program, c.Argv, &syscall.ProcAttr{
-		Dir: c.Dir, Env: c.Env, Sys: sys,
+		Dir: c.Dir, Env: env, Sys: sys,
 		Files: []uintptr{uintptr(read), uintptr(stdout), uintptr(write)},
 	})
 	if err != nil {

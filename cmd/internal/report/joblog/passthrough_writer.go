@@ -79,6 +79,7 @@ func (p *Passthrough) newStdoutStream(a *shownAttempt, mustFinish bool) model.St
 		w := p.newStdoutWriter(a, c)
 		w.comparison, write = c, w.write
 	}
+	stream.IsLog = p.Target != Redirected || !p.IsRaw && p.HasUndoCommand(a.id)
 	stream.Write = func(chunk []byte, end bool) bool {
 		write(chunk, end)
 		if end {
