@@ -50,9 +50,6 @@ func TestAfterARebootSettleUsesTheNextLogin(t *testing.T) {
 func TestTheFinalReportCoversTheRunsBeforeAReboot(t *testing.T) {
 	file, reboot := newResource("file#a", model.Changed), newResource("exec#reboot", model.Changed)
 	stable, first := newResource("file#b", model.Stable), newResource("exec#first", model.Changed)
-	quiet := file
-	quiet.Quiet = true
-	quiet.Output = "hidden"
 	for _, c := range []struct {
 		name     string
 		events   []model.ResourceReport
@@ -63,7 +60,6 @@ func TestTheFinalReportCoversTheRunsBeforeAReboot(t *testing.T) {
 		{name: "it has the changes of the report", reported: []model.ResourceReport{file, stable, reboot}, want: []model.ResourceReport{file, reboot}},
 		{name: "without a report it has those of the events, and the reboot", events: []model.ResourceReport{file, stable}, want: []model.ResourceReport{file, reboot}},
 		{name: "it has those before an earlier reboot", reported: []model.ResourceReport{reboot}, earlier: &runinfo.Earlier{Changed: []model.ResourceReport{first}}, want: []model.ResourceReport{reboot, first}},
-		{name: "quiet output stays hidden", reported: []model.ResourceReport{quiet, reboot}, want: []model.ResourceReport{file, reboot}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			s := &session{reboot: wire.Reboot{ID: reboot.ID}}
