@@ -14,7 +14,7 @@ import (
 )
 
 // archives returns the download and unpack functions for the `archive` type.
-func archives(w World, env *kit.Env, purged, copies *sync.Map, treeOwners *kit.TreeOwners, units unitLoader) archive.Options {
+func (w World) archives(env *kit.Env, purged, copies *sync.Map, treeOwners *kit.TreeOwners, units unitLoader) archive.Options {
 	return archive.Options{
 		Disk: files.Disk(), Download: (&fetch.Client{Open: files.OpenSource}).Functions(), Format: unpack.Format,
 		UID: accounts.UID, GID: accounts.GID, StateDir: w.StateDir, Purged: purged, Copies: copies, TreeOwners: treeOwners, Redact: w.Redact,

@@ -67,8 +67,10 @@ func adviseOnLeftBehind(key leftReason, list []model.LeftBehind) model.Advice {
 		advice.Suggestion = "pruning goes on when the type is repaired"
 	}
 	if key.WaitsFor != "" {
-		advice = model.Advice{Message: "the removal waits until " + key.WaitsFor + " succeeds: " + model.ListPaths(names),
-			Suggestion: "if no skipped resource needs them, --prune-now removes without waiting"}
+		advice = model.Advice{
+			Message:    "the removal waits until " + key.WaitsFor + " succeeds: " + model.ListPaths(names),
+			Suggestion: "if no skipped resource needs them, --prune-now removes without waiting",
+		}
 	}
 	return advice
 }

@@ -134,9 +134,9 @@ func (it *item) runsProgram() bool {
 
 // mayShowSecret reports whether restoring the item may print a secret: it runs a program, or its name or snapshot contains
 // one.
-func (it *item) mayShowSecret(redact func(string) string) bool {
+func (it *item) mayShowSecret(hide func(string) string) bool {
 	text := it.Name + "\n" + string(it.Former.State)
-	return it.runsProgram() || redact(text) != text
+	return it.runsProgram() || hide(text) != text
 }
 
 // hides reports whether restoring item n may print a secret that this process cannot redact.
