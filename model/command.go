@@ -57,7 +57,7 @@ type StdoutStream struct {
 	Write func(chunk []byte, end bool) (wantsMore bool)
 	// HasStderr sends standard error into the same pipe, like 2>&1, which keeps the order of the two streams.
 	HasStderr bool
-	// IsLog tells a nested settle task that its output in this pipe is a log, and not data.
+	// IsLog is true if the pipe leads to a log. The command then gets SETTLE_LOG_PIPE.
 	IsLog bool
 	// Original receives each chunk before Command.Redact does, and before Write. It may be nil, and needs HasStderr to be false.
 	Original func(chunk []byte)

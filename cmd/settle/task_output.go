@@ -47,11 +47,11 @@ func classifyStdout(inCI bool) joblog.Target {
 	isJob, hasPipes := inCI || publish.IsCI("auto"), isPipe(os.Stdout) && isPipe(os.Stderr)
 	switch {
 	case proc.IsStdoutLogPipe():
-		return joblog.ToRunner
+		return joblog.ToLogPipe
 	case task.MayBeNested(): // its two pipes are not the runner's
 		return joblog.Redirected
 	case isJob && hasPipes && !proc.HasOwnStdout():
-		return joblog.ToRunner
+		return joblog.ToLogPipe
 	}
 	return joblog.Redirected
 }

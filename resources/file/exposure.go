@@ -23,7 +23,7 @@ func (f *file) noteExposure(c *comparison) []string {
 		return nil
 	}
 	const note = `its content has a secret, and mode %04o lets everyone read the %s; ` +
-		`set mode: "%04o", and as owner the user who reads it`
+		`set mode: "%04o", and set owner to the user who reads it`
 	return []string{fmt.Sprintf(note, *mode, noun, *mode&0o700)}
 }
 

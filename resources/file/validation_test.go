@@ -89,7 +89,7 @@ func TestSecretsAndEncryptedFilesInACheck(t *testing.T) {
 	for _, row := range []struct{ name, entries, declaration, want string }{
 		{
 			"a secret in a public file", "", `f: content: hunter2, mode: "0644"`,
-			`missing | note: its content has a secret, and mode 0644 lets everyone read the new file; set mode: "0600", and as owner the user who reads it`,
+			`missing | note: its content has a secret, and mode 0644 lets everyone read the new file; set mode: "0600", and set owner to the user who reads it`,
 		},
 		{"a secret in a private file", "", `f: content: hunter2, mode: "0640"`, "missing"},
 		{

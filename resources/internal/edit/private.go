@@ -48,7 +48,7 @@ func (p *piece) noteExposure(f kit.File, r textedit.Result) []string {
 		return nil
 	}
 	return []string{"it has a secret, and everyone can read " + p.path +
-		`; declare a file resource for that path with mode: "0600", and as owner the user who reads it`}
+		`; declare a file resource for that path with mode: "0600", and set owner to the user who reads it`}
 }
 
 // isInClosedDirectory reports whether a parent directory denies other users access to the file. Above the file's own

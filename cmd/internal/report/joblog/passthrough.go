@@ -16,7 +16,7 @@ type Target int
 // The targets. The first two are logs.
 const (
 	ToPerson   Target = iota // a terminal, the null device, or the same file as standard error: no message
-	ToRunner                 // a CI runner's own pipe, or an outer settle's pipe to a log: a note
+	ToLogPipe                // a CI runner's own pipe, or an outer settle's pipe to a log: a note
 	Redirected               // any other file or pipe, which may get data: the call fails
 )
 

@@ -105,8 +105,8 @@ func (c *Recorder) listPlaintextSecrets(e *entry, secrets []string) (found []str
 	return slices.DeleteFunc(found, func(part string) bool { return slices.Contains(c.record.Secrets, part) })
 }
 
-// noteTokens keeps a later undo from printing the values of c.Tokens. It lists the tokens that an undo command in e
-// contains anyway. If the change has a token, it marks the other items, because their rollback would show that token.
+// noteTokens keeps a later undo from printing the values of c.Tokens. It adds the tokens in e's undo commands to
+// e.Secrets. If the change shows a token, it hides every item that is not a command.
 func (c *Recorder) noteTokens(e *entry, r *model.Resource, checked *model.Result) {
 	if c.Tokens == nil || len(c.Tokens()) == 0 {
 		return
