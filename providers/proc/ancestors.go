@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"os"
 	"slices"
+	"strings"
 )
 
 // maxAncestors ends the search if reused process ids form a loop.
@@ -13,6 +14,9 @@ const maxAncestors = 256
 type streams struct{ stdout, stderr string }
 
 func readStreams(pid int) streams { return streams{identifyFile(pid, 1), identifyFile(pid, 2)} }
+
+// isPseudoTerminal reports whether file, a result of identifyFile, is a pseudo-terminal of Linux.
+func isPseudoTerminal(file string) bool { return strings.HasPrefix(file, "/dev/pts/") }
 
 // listAncestors returns the ids of settle's visible ancestors, the parent first.
 func listAncestors() (pids []int) {
@@ -34,7 +38,8 @@ func HasOwnStdout() bool {
 
 // IsStderrRedirectedBelow finds the topmost ancestor that was started with settle's value of an environment variable.
 // It reports whether settle's standard error is neither of that process's two outputs, or is a pipe to a child of that
-// process. Without such an ancestor, or if the system does not show its outputs, it reports false.
+// process. Without such an ancestor, if the system does not show its outputs, or if both write to terminals, it
+// reports false.
 func IsStderrRedirectedBelow(variable string) bool {
 	value := os.Getenv(variable)
 	if value == "" {
@@ -44,6 +49,9 @@ func IsStderrRedirectedBelow(variable string) bool {
 	for _, pid := range slices.Backward(listAncestors()) {
 		if bytes.Contains(append([]byte{0}, readEnvironBlock(pid)...), entry) {
 			top := readStreams(pid)
+			if isPseudoTerminal(top.stderr) && isPseudoTerminal(own) { // sudo relays a terminal through a new one
+				return false
+			}
 			isOther := top != streams{} && !slices.Contains([]string{top.stdout, top.stderr}, own)
 			return isOther || isPipeToChild(pid, own)
 		}
