@@ -23,9 +23,9 @@ func (r *run) saveHealthChecks() error {
 	}
 	var unsaved error
 	if store.Travels {
-		secrets, key := r.l.FindPortableSecrets(), journal.Key(store.Dir)(true)
+		secrets, key := r.l.FindPortableSecrets(), journal.Key(store.Dir)
 		apply.HideSecrets = func(form []byte) []byte {
-			form, err := secrets.ReferInCheck(form, key)
+			form, err := secrets.ReferInCheck(form, key(true))
 			unsaved = cmp.Or(unsaved, err)
 			return form
 		}
