@@ -38,8 +38,8 @@ func HasOwnStdout() bool {
 
 // IsStderrRedirectedBelow finds the topmost ancestor that was started with settle's value of an environment variable.
 // It reports whether settle's standard error is neither of that process's two outputs, or is a pipe to a child of that
-// process. Without such an ancestor, if the system does not show its outputs, or if both write to terminals, it
-// reports false.
+// process. Without such an ancestor, or if the system does not show its outputs, it reports false. So it does under sudo
+// if that process's standard error and settle's are both pseudo-terminals, because sudo relays a terminal through a new one.
 func IsStderrRedirectedBelow(variable string) bool {
 	value := os.Getenv(variable)
 	if value == "" {
@@ -49,7 +49,7 @@ func IsStderrRedirectedBelow(variable string) bool {
 	for _, pid := range slices.Backward(listAncestors()) {
 		if bytes.Contains(append([]byte{0}, readEnvironBlock(pid)...), entry) {
 			top := readStreams(pid)
-			if isPseudoTerminal(top.stderr) && isPseudoTerminal(own) { // sudo relays a terminal through a new one
+			if os.Getenv("SUDO_USER") != "" && isPseudoTerminal(top.stderr) && isPseudoTerminal(own) {
 				return false
 			}
 			isOther := top != streams{} && !slices.Contains([]string{top.stdout, top.stderr}, own)

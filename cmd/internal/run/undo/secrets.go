@@ -106,7 +106,7 @@ func (c *Recorder) listPlaintextSecrets(e *entry, secrets []string) (found []str
 }
 
 // noteTokens keeps a later undo from printing the values of c.Tokens. It adds the tokens in e's undo commands to
-// e.Secrets. If the change shows a token, it hides every item that is not a command.
+// e.Secrets. If the change shows a token, it hides the step's items that are not commands.
 func (c *Recorder) noteTokens(e *entry, r *model.Resource, checked *model.Result) {
 	if c.Tokens == nil || len(c.Tokens()) == 0 {
 		return
