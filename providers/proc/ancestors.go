@@ -38,8 +38,9 @@ func HasOwnStdout() bool {
 
 // IsStderrRedirectedBelow finds the topmost ancestor that was started with settle's value of an environment variable.
 // It reports whether settle's standard error is neither of that process's two outputs, or is a pipe to a child of that
-// process. Without such an ancestor, or if the system does not show its outputs, it reports false. So it does under sudo
-// if that process's standard error and settle's are both pseudo-terminals, because sudo relays a terminal through a new one.
+// process. Without such an ancestor, or if the system does not show its outputs, it reports false. It also reports false
+// if SUDO_USER is set and that process's standard error and settle's are both pseudo-terminals, because sudo relays a
+// terminal through a new one.
 func IsStderrRedirectedBelow(variable string) bool {
 	value := os.Getenv(variable)
 	if value == "" {

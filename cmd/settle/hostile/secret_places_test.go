@@ -320,9 +320,12 @@ func (h *secretHistory) kill() {
 	h.expectLive(h.release - 1)
 }
 
+// taskPlaces are the places whose commands the test also runs as tasks.
+var taskPlaces = []string{"word", "guessed", "mask", "unlogged"}
+
 func (h *secretHistory) undo() {
 	h.deploy()
-	h.run("task --force word guessed mask unlogged")
+	h.expect(0, "task --force "+strings.Join(taskPlaces, " "))
 	h.deploy()
 	h.expect(0, "undo --dry-run -v")
 	h.expect(0, "undo --yes -o "+h.choose("text", "json"))
@@ -331,7 +334,7 @@ func (h *secretHistory) undo() {
 
 // dropPlace removes a resource from the manifest, so that a later apply may prune it.
 func (h *secretHistory) dropPlace() {
-	if n := h.random.IntN(len(h.places)); h.places[n].name != "content" {
+	if n := h.random.IntN(len(h.places)); h.places[n].name != "content" && !slices.Contains(taskPlaces, h.places[n].name) {
 		h.places = slices.Delete(h.places, n, n+1)
 	}
 	h.writeManifest()
