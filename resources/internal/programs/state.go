@@ -22,6 +22,7 @@ const (
 	saysDrift   = "@drift"
 	saysRefuse  = "@refuse"
 	saysWarning = "@warning"
+	saysUnmet   = "@unmet"
 	saysNote    = "@note" // the other verbs may print it too
 	saysDiff    = "@diff"
 	saysObject  = "@object"
@@ -48,7 +49,7 @@ const (
 var sayings = []string{
 	saysSame, saysDiffers, saysDrift, saysRefuse, saysWarning, saysNote, saysObject, saysWaits, saysLoses, saysDiff, saysFound, saysLeaves,
 	saysFormer, saysLasting, saysGate, saysLockOut, saysLockOutLater, saysReached,
-	saysAlert, saysMetric, saysUnknown, saysDump, saysChosen, saysStays,
+	saysAlert, saysMetric, saysUnknown, saysDump, saysChosen, saysStays, saysUnmet,
 }
 
 // The directives that a failing `set` may print: nothing was changed, or the change must not be retried.

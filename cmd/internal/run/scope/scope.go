@@ -57,6 +57,7 @@ type Run struct {
 	// Set by package lockout.
 	HasLogin bool // a fresh ssh login, possibly as another user, can detect a lockout
 
+	unmet  unmetList       // see AddUnmet
 	known  map[string]bool // cache for IsKnown
 	exists map[string]bool // by the id of a role instance: it was on the machine before this run; see MarkKnown
 }

@@ -47,6 +47,7 @@ func mergePurge(dir model.Result, purge *model.Result) model.Result {
 	merged.ID = dir.ID
 	merged.Warnings = dir.Warnings
 	merged.Notes = dir.Notes
+	merged.Unmet = dir.Unmet
 	merged.Guards = dir.Guards
 	merged.CheckDuration = dir.CheckDuration
 	if dir.Status == model.Stable {
