@@ -47,7 +47,15 @@ func (m *Manifest) enableRequests() {
 }
 
 // orderRequests makes the resources in Precedes depend on their command, in a selection that has only the requested commands.
+// It then orders the dependencies of each recipe.
 func (m *Manifest) orderRequests() {
+	m.addPrecedes()
+	if order := m.OrderRecipes(); order != nil {
+		m.Order = order
+	}
+}
+
+func (m *Manifest) addPrecedes() {
 	edges := map[string][]Edge{} // by the id of the dependent
 	for n := range m.Resources {
 		for _, id := range m.Resources[n].Precedes {

@@ -45,7 +45,7 @@ const (
 	Codes                    // an exit code or a list of them
 	CodesOrTrue              // true, or a list of exit codes
 	Environment              // a list of KEY=VALUE or a map
-	Refs                     // a reference or a list of them
+	Refs                     // a reference or a list of them; see CompleteRef
 	TextMap                  // a map from text to text
 	AnyValue                 // any YAML, which the type checks itself
 	Entries                  // the resources of a manifest

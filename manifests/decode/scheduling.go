@@ -77,6 +77,15 @@ func findInEffect(body *model.Body, names ...string) string {
 	return ""
 }
 
+// completePattern returns a reference with * for each expression, and with its type unless an expression may give that.
+func completePattern(reference string) string {
+	pattern := value.AsPattern(reference)
+	if strings.HasPrefix(reference, "${") {
+		return pattern
+	}
+	return model.CompleteRef(pattern)
+}
+
 // addOmittedReferences adds references, or lists of references, to Entries.OmittedReferences. A node may be nil.
 func (d *decoder) addOmittedReferences(nodes ...*yaml.Node) {
 	for _, n := range nodes {
@@ -85,7 +94,7 @@ func (d *decoder) addOmittedReferences(nodes ...*yaml.Node) {
 		case n.Kind == yaml.SequenceNode:
 			d.addOmittedReferences(n.Content...)
 		case d.sink.Budget.Spend(budget.Steps, 1):
-			d.out.OmittedReferences = entry.Put(d.out.OmittedReferences, value.AsPattern(n.Value), true)
+			d.out.OmittedReferences = entry.Put(d.out.OmittedReferences, completePattern(n.Value), true)
 		}
 	}
 }

@@ -1,6 +1,7 @@
 package render
 
 import (
+	"cmp"
 	"maps"
 	"regexp"
 	"slices"
@@ -33,12 +34,12 @@ type literals map[string]string
 // redacted before, because a rewritten secret would not be found.
 func protectLiterals(top *yaml.Node) {
 	used := literals{}
-	for _, key := range []string{"checks", "alerts"} {
+	for _, key := range []string{"checks", "alerts", "tasks"} {
 		for _, properties := range parse.Pairs(parse.Lookup(top, key)) {
 			used.protectCommand(properties)
 		}
 	}
-	for _, entry := range parse.Lookup(top, "resources").Content {
+	for _, entry := range cmp.Or(parse.Lookup(top, "resources"), &yaml.Node{}).Content {
 		for _, resource := range entry.Content[1].Content {
 			used.protectResource(entry.Content[0].Value, resource)
 		}

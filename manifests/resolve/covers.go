@@ -59,8 +59,7 @@ func (x *names) listIDs(subject entry.Subject, references []model.Value, opts Op
 func (x *names) findAll(subject entry.Subject, v model.Value, opts Options, sink *entry.Sink) []int {
 	ref, ok := model.ParseRef(v.Text)
 	if !ok {
-		suggestion := cmp.Or(entry.DidYouMean(x.suggestType(v.Text, opts.Types)), "write TYPE#NAME, such as service#nginx")
-		sink.Refuse(subject.Problem(v.Pos, fmt.Sprintf("%q is not a reference", v.Text), suggestion))
+		sink.Refuse(subject.Problem(v.Pos, fmt.Sprintf("%q is not a reference", v.Text), "write TYPE#NAME, such as service#nginx"))
 		return nil
 	}
 	if n, ok := x.indexes[ref]; ok {
@@ -68,7 +67,7 @@ func (x *names) findAll(subject entry.Subject, v model.Value, opts Options, sink
 	}
 	found, isKnown := patterns.Find(&x.in, ref, v.Pos, sink)
 	if !isKnown && !x.in.Unread[ref] && !opts.Partial && !x.in.Incomplete[ref.Type] {
-		sink.Refuse(subject.Problem(v.Pos, "no resource "+ref.String(), cmp.Or(x.suggestName(v.Text, ref.Name), "declare it, or drop the reference")))
+		sink.Refuse(subject.Problem(v.Pos, "no resource "+ref.String(), cmp.Or(x.suggest(ref, opts), "declare it, or drop the reference")))
 	}
 	return found
 }

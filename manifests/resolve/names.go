@@ -111,8 +111,7 @@ func (x *names) find(link entry.Link, property string, opts Options, sink *entry
 	}
 	ref, ok := model.ParseRef(link.Text)
 	if !ok {
-		meant := cmp.Or(x.suggestType(link.Text, opts.Types), x.suggestPuppet(link.Text))
-		refuse(fmt.Sprintf("%q is not a reference", link.Text), cmp.Or(entry.DidYouMean(meant), "write TYPE#NAME, such as "+from.Type+"#NAME"))
+		refuse(fmt.Sprintf("%q is not a reference", link.Text), "write TYPE#NAME, such as "+from.Type+"#NAME")
 		return 0, false
 	}
 	n, ok := x.indexes[ref]
@@ -125,9 +124,18 @@ func (x *names) find(link entry.Link, property string, opts Options, sink *entry
 			refuse(x.explainUnknownStep(ref))
 			return 0, false
 		}
-		refuse("no resource "+ref.String(), cmp.Or(x.suggestName(link.Text, ref.Name), advice))
+		refuse("no resource "+ref.String(), cmp.Or(x.suggest(ref, opts), advice))
 	}
 	return n, ok
+}
+
+// suggest returns a suggestion for a reference that names nothing, or "". An exec may be the name of another type's
+// resource that was written without its type.
+func (x *names) suggest(ref model.Ref, opts Options) string {
+	if meant := cmp.Or(x.suggestType(ref.Name, opts.Types), x.suggestPuppet(ref.Name)); meant != "" && ref.Type == "exec" {
+		return entry.DidYouMean(meant)
+	}
+	return x.suggestName(ref.String(), ref.Name)
 }
 
 // suggestType returns the reference of a resource that is named without its type.

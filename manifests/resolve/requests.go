@@ -78,6 +78,9 @@ func limitRequests(in entry.Entries, named requests, sink *entry.Sink) {
 				subject := entry.Subject{ID: in.IDs[n], Property: "on_request"}
 				sink.Refuse(subject.Problem(r.Pos, message, "replace subscribe by require, or notify by before"))
 			}
+			if r.Footprint.IsRecipe && e.By == model.ByRequire && isRequestable(&in.Resources[e.On]) {
+				continue // see requestGenerators
+			}
 			if in.Resources[e.On].OnRequest && e.By <= model.ByNotify && !named[[2]int{n, e.On}] {
 				r.Upstream[i].By = model.ByObject
 			}
@@ -87,7 +90,7 @@ func limitRequests(in entry.Entries, named requests, sink *entry.Sink) {
 
 // detachOrders moves the dependencies that `before` of a command with `on_request` gives to ordinary resources from Upstream to
 // the command's Precedes, and returns the new order. So they do not affect the selection, order, pairs or rollback of a run that
-// does not request the command. If order is incomplete because of a cycle, the dependencies stay, so that the cycle can be drawn.
+// does not request the command. A task's `before` is such an order for every dependent. If order is incomplete because of a cycle, the dependencies stay, so that the cycle can be drawn.
 func detachOrders(in entry.Entries, named requests, order []int) []int {
 	if len(named) == 0 || len(order) < len(in.Resources) {
 		return order
@@ -97,7 +100,10 @@ func detachOrders(in entry.Entries, named requests, order []int) []int {
 		if r.Type == model.FactType { // the fact passes the dependency on to its users
 			continue
 		}
-		isOrder := func(e model.Edge) bool { return !r.OnRequest && !e.Refresh && named[[2]int{n, e.On}] }
+		isOrder := func(e model.Edge) bool {
+			isOfRecipe := e.By == model.ByBefore && in.Resources[e.On].Footprint.IsRecipe
+			return (!r.OnRequest || isOfRecipe) && !e.Refresh && named[[2]int{n, e.On}]
+		}
 		for _, e := range r.Upstream {
 			if isOrder(e) {
 				in.Resources[e.On].Precedes = append(in.Resources[e.On].Precedes, in.IDs[n])
@@ -120,7 +126,8 @@ func refuseOrdersAcrossPairs(in entry.Entries, named requests, sink *entry.Sink)
 	}
 	component, _ := graph.Components(upstream)
 	for edge := range named {
-		if dependent, command := edge[0], edge[1]; !in.Resources[dependent].OnRequest && component[dependent] == component[command] {
+		dependent, command := edge[0], edge[1]
+		if component[dependent] == component[command] && slices.Contains(in.Resources[command].Precedes, in.IDs[dependent]) {
 			subject := entry.Subject{ID: in.IDs[command], Property: "before"}
 			message := "it cannot run before " + in.IDs[dependent] + ", because it waits for a command with closes that follows that resource"
 			sink.Refuse(subject.Problem(in.Resources[command].Pos, message, "drop before, or the dependency on the command with closes"))

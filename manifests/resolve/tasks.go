@@ -56,8 +56,11 @@ func refuseRequiredSteps(in entry.Entries, names *names, sink *entry.Sink) {
 		to, isOrder := names.indexes[ref], by == model.ByRequire || by == model.ByBefore
 		if isOrder && !links.IsStep && hasSteps(in.Resources[to]) {
 			subject := entry.Subject{ID: in.IDs[link.From], Property: by.String()}
-			sink.Refuse(subject.Problem(link.Pos, in.IDs[to]+" has steps, so only settle task and other steps can name it",
-				"list both under steps, or write that group with command: [] and require"))
+			suggestion := "list both under steps, or write that group with command: [] and require"
+			if r := &in.Resources[to]; r.Footprint.IsRecipe {
+				suggestion = "write that task as " + r.Name + ": {require: […]}, or list both in another task"
+			}
+			sink.Refuse(subject.Problem(link.Pos, in.IDs[to]+" has steps, so only settle task and other steps can name it", suggestion))
 		}
 	})
 }

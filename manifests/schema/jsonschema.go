@@ -23,7 +23,7 @@ func Schema(types []model.Type) []byte {
 		"command":   object{"type": scalars, "pattern": `\S`},
 		"condition": object{"type": list("string", "boolean"), "pattern": `\S`},
 		"code":      orExpression(object{"type": "integer", "minimum": 0, "maximum": 255}),
-		"ref":       orExpression(object{"type": "string", "pattern": `^[^#]+#[^\n]+\n?$`}),
+		"ref":       orExpression(object{"type": "string", "pattern": `^([^#\n]+|[^#]+#[^\n]+)\n?$`}),
 		"value":     object{"type": "string", "pattern": expression},
 		"entries":   object{"type": list("array", "null"), "items": ref("entry")},
 	}
@@ -48,6 +48,9 @@ func Schema(types []model.Type) []byte {
 	limit := closed(object{"max": object{"type": list("integer", "string"), "minimum": 0, "description": "how many objects one run may remove"}})
 	properties["prune"] = withText(object{"anyOf": list(properties["prune"], limit)}, Find(Keys, "prune").Meaning)
 	properties["hosts"] = withText(object{"anyOf": list(properties["hosts"], closed(describeKeys(HostsProperties)))}, Find(Keys, "hosts").Meaning)
+	if defs["exec.properties"] != nil {
+		properties["tasks"] = withText(describeRecipes(), Find(Keys, "tasks").Meaning)
+	}
 	properties["ccm"] = withText(ref("ccm"), "a CCM manifest; nothing else stands beside it")
 	properties["data"] = object{"type": list("object", "null"), "description": BesideCCM[0].Meaning}
 	schema := object{

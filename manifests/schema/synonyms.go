@@ -20,7 +20,7 @@ func newSynonyms(ours map[string]string) Synonyms {
 
 // keySynonyms are for the keys of a manifest.
 var keySynonyms = newSynonyms(map[string]string{
-	"tasks": "resources", "steps": "resources", "states": "resources", "jobs": "resources", "execs": "resources",
+	"recipes": "tasks", "targets": "tasks", "steps": "resources", "states": "resources", "jobs": "resources", "execs": "resources",
 	"fail_on_error": "fail_fast", "failfast": "fail_fast", "stop_on_error": "fail_fast", "any_errors_fatal": "fail_fast",
 	"fail_fast":   "fail_on_error", // under ccm
 	"concurrency": "parallel", "forks": "parallel", "max_parallel": "parallel", "parallelism": "parallel",

@@ -7,8 +7,8 @@ import "github.com/settle-cm/settle/model"
 func ListOrder(plan *model.Plan) []int {
 	w := newWalk(plan, Options{})
 	order := make([]int, 0, len(w.nodes))
-	for len(w.ready) > 0 {
-		n := w.ready.Take()
+	for !w.ready.isEmpty() {
+		n := w.ready.take()
 		order = append(order, n)
 		w.release(n)
 	}

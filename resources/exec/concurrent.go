@@ -1,6 +1,8 @@
 package exec
 
 import (
+	"slices"
+
 	"github.com/settle-cm/settle/model"
 )
 
@@ -16,6 +18,7 @@ The state does not record the command. So it excludes inputs, creates, undo, clo
 
 // decodeConcurrent reads `concurrent`, and refuses the properties that need the state. It needs the decoded undo.
 func (c *command) decodeConcurrent(b *model.Body) {
+	b.Footprint.IsLockFree = b.IsRecipe && !c.needsRecord(b) // the loader has the conditions that concern the manifest
 	if !b.Bool("concurrent") {
 		return
 	}
@@ -38,6 +41,15 @@ func (c *command) decodeConcurrent(b *model.Body) {
 			b.Refuse("concurrent", "the state does not record a concurrent command, so it cannot have "+p.name, "drop one of them")
 		}
 	}
+}
+
+// lockProperties are the properties with which a task keeps the lock, or `concurrent` decides.
+var lockProperties = []string{"concurrent", "inputs", "creates", "generates", "pins", "reboots", "unchanged", "closes"}
+
+// needsRecord reports whether a task has a property that needs the state.
+func (c *command) needsRecord(b *model.Body) bool {
+	isDeclared := func(property string) bool { return declares(b, property) }
+	return slices.ContainsFunc(lockProperties, isDeclared) || isDeclared("undo") && !b.Footprint.SkipsUndo
 }
 
 // withoutTerminal returns a copy of c that runs as if it were not interactive.

@@ -50,7 +50,7 @@ func parseReferences(nodes []*yaml.Node) (refs []model.Ref) {
 		if n == nil {
 			continue
 		}
-		if ref, ok := model.ParseRef(value.AsPattern(n.Value)); ok {
+		if ref, ok := model.ParseRef(model.CompleteRef(value.AsPattern(n.Value))); ok {
 			refs = append(refs, ref)
 		}
 		refs = append(refs, parseReferences(n.Content)...)

@@ -8,7 +8,7 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Unlike the prerequisites of make, the items of `require` have no order, and a pattern requests no command with `on_request`.
+// Outside `tasks`, the items of `require` have no order, and a pattern requests no command with `on_request`.
 // This file finds the lists that would therefore skip a test, or run a migration before its backup.
 
 // findLeftOut returns a problem for each selected command whose pattern under `require` matches a command with `on_request`
@@ -126,6 +126,9 @@ func FindSwaps(whole *model.Manifest) (problems model.Problems) {
 // order. Unless r is a group, only commands with `on_request` count, because the others may be mere preconditions.
 func listRequiredCommands(m *model.Manifest, r *model.Resource) (indexes []int) {
 	if !r.OnRequest || r.IsDisabled() || hasSteps(r) {
+		return nil
+	}
+	if r.Footprint.IsRecipe { // the engine follows its list
 		return nil
 	}
 	for _, e := range r.Upstream {

@@ -1,0 +1,139 @@
+package outline
+
+import (
+	"slices"
+	"strings"
+
+	"gopkg.in/yaml.v3"
+
+	"github.com/settle-cm/settle/manifests/parse"
+	"github.com/settle-cm/settle/manifests/schema"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/value"
+)
+
+// This file expands each entry under the key `tasks` into an exec. It does not modify the tree of the file. A new node
+// has the position of the task's name, so that an error points to what the user wrote.
+
+// walkRecipes walks the node under `tasks`.
+func (w walker) walkRecipes(n *yaml.Node) {
+	v := w.types.ByName["exec"]
+	if n == nil || parse.IsNull(n) || v == nil {
+		return
+	}
+	if n.Kind != yaml.MappingNode {
+		w.refuse(n, "want a map of names under tasks, got "+parse.Describe(n),
+			`write "NAME: COMMAND" without a dash; a list of entries belongs under resources`)
+		return
+	}
+	w.visit(Item{Kind: Start, Type: v, Count: len(n.Content) / 2})
+	for name, under := range parse.Pairs(n) {
+		properties := expandShortForm(name, under)
+		if at, advice := findRecipeMistake(v, name, properties); at != nil {
+			w.refuse(at, advice.Message, advice.Suggestion)
+			w.visit(Item{Kind: Unread, Type: v, Name: name})
+			continue
+		}
+		w.addImplied(name, properties)
+		w.visit(Item{Kind: Resource, Type: v, Name: name, Properties: properties, IsRecipe: true})
+	}
+}
+
+// expandShortForm returns a new map with the written properties of a task. A string is its `command`, and a list its
+// `steps`.
+func expandShortForm(name, under *yaml.Node) *yaml.Node {
+	properties := newNode(under, yaml.MappingNode, "!!map")
+	switch {
+	case parse.IsNull(under):
+	case under.Kind == yaml.ScalarNode:
+		properties.Content = []*yaml.Node{newText(name, "command"), under}
+	case under.Kind == yaml.SequenceNode:
+		properties.Content = []*yaml.Node{newText(name, "steps"), under}
+	default:
+		properties.Content = slices.Clone(parse.Flatten(under))
+	}
+	return properties
+}
+
+// findRecipeMistake returns the node for which a task is refused, or nil.
+func findRecipeMistake(v *schema.Vocabulary, name, properties *yaml.Node) (*yaml.Node, model.Advice) {
+	if name.Value == schema.Reserved {
+		return name, model.Advice{
+			Message: "a task cannot be named defaults", Suggestion: "write defaults: {exec: {…}} at the top of the file",
+		}
+	}
+	mayHaveWork := false
+	for key := range parse.Pairs(properties) {
+		switch key.Value {
+		case "subscribe", "notify", "refreshonly":
+			return key, model.Advice{
+				Message:    "a task runs only on request, so it cannot have " + key.Value,
+				Suggestion: "write require, or move both commands under resources",
+			}
+		case "on_request":
+			return key, model.Advice{
+				Message:    "a task runs only on request, so it cannot have on_request",
+				Suggestion: "drop it, or move the command under resources",
+			}
+		case "command", "steps", "require":
+			mayHaveWork = true
+		default: // an unknown property may be a misspelled `command`, and gets a better message
+			mayHaveWork = mayHaveWork || !v.Has(key.Value)
+		}
+	}
+	if !mayHaveWork || isEmptyText(parse.Lookup(properties, "command")) { // an exec would run its name
+		return name, model.Advice{
+			Message:    "the task " + parse.Quote(name.Value) + " has no command",
+			Suggestion: "write its command, a list of other tasks, or require",
+		}
+	}
+	return nil, model.Advice{}
+}
+
+func isEmptyText(n *yaml.Node) bool { return n != nil && n.Kind == yaml.ScalarNode && n.Value == "" }
+
+// addImplied adds the properties that a task has unless it sets them.
+func (w walker) addImplied(name, properties *yaml.Node) {
+	imply := func(key string, n *yaml.Node) {
+		if parse.Lookup(properties, key) == nil {
+			properties.Content = append(properties.Content, newText(name, key), n)
+		}
+	}
+	switch command := parse.Lookup(properties, "command"); {
+	case parse.Lookup(properties, "steps") != nil:
+	case command == nil && parse.Lookup(properties, "require") != nil:
+		imply("command", newNode(name, yaml.SequenceNode, "!!seq"))
+	case command != nil && command.Kind == yaml.ScalarNode:
+		imply("provider", newText(name, "shell"))
+	}
+	if parse.Lookup(properties, "closes") == nil { // a closer runs whenever its opener has run
+		yes := newNode(name, yaml.ScalarNode, "!!bool")
+		yes.Value = "true"
+		imply("on_request", yes)
+	}
+	if text := w.readCommentAbove(name); value.HasExpression(text) {
+		imply("description", newText(name, value.Escape(text)))
+	} else if text != "" {
+		imply("description", newText(name, text))
+	}
+}
+
+// readCommentAbove returns the text of the comment in the line directly above a key, or "". The line alone does not
+// suffice, because it may be the end of a shell text.
+func (w walker) readCommentAbove(key *yaml.Node) string {
+	last := strings.TrimSpace(key.HeadComment[strings.LastIndex(key.HeadComment, "\n")+1:])
+	if last == "" || last != strings.TrimSpace(w.file.Text.Line(key.Line-1)) {
+		return ""
+	}
+	return strings.TrimSpace(strings.TrimLeft(last, "#"))
+}
+
+func newNode(at *yaml.Node, kind yaml.Kind, tag string) *yaml.Node {
+	return &yaml.Node{Kind: kind, Tag: tag, Line: at.Line, Column: at.Column}
+}
+
+func newText(at *yaml.Node, text string) *yaml.Node {
+	n := newNode(at, yaml.ScalarNode, "!!str")
+	n.Style, n.Value = yaml.DoubleQuotedStyle, text
+	return n
+}

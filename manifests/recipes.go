@@ -1,0 +1,37 @@
+package manifests
+
+import (
+	"slices"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// limitLockFree clears Footprint.IsLockFree of the tasks that a run has to record: all tasks if the manifest can roll
+// back, and otherwise each task that depends on something under `resources`.
+func limitLockFree(m *model.Manifest) {
+	if !slices.ContainsFunc(m.Resources, func(r model.Resource) bool { return r.Footprint.IsLockFree }) {
+		return
+	}
+	locksAll, needsResource := mayRollBack(m), make([]bool, len(m.Resources))
+	for _, n := range m.Order {
+		r := &m.Resources[n]
+		needsResource[n] = !r.Footprint.IsRecipe ||
+			slices.ContainsFunc(r.Upstream, func(e model.Edge) bool { return needsResource[e.On] })
+		if locksAll || needsResource[n] {
+			r.Footprint.IsLockFree = false
+		}
+	}
+}
+
+// mayRollBack reports whether the manifest itself has a health check or an undo for a command. Those of a role concern
+// no task.
+func mayRollBack(m *model.Manifest) bool {
+	hasUndo := func(r model.Resource) bool {
+		w, waits := r.Spec.(*model.Waiting)
+		canUndo := r.Footprint.HasUndoCommand || r.Footprint.RunsAgain
+		return len(r.Instances) == 0 && (canUndo || waits && w.HasUndoCommand)
+	}
+	isOwn := func(c model.Check) bool { return c.Instance == "" }
+	declaresUndo := m.DeclaresUndo && m.Undo != model.UndoNever
+	return declaresUndo || slices.ContainsFunc(m.Checks, isOwn) || slices.ContainsFunc(m.Resources, hasUndo)
+}

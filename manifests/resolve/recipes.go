@@ -1,0 +1,46 @@
+package resolve
+
+import (
+	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/model"
+)
+
+// This file has the further commands that an entry under `tasks` requests.
+
+// requestMatchedRecipes adds the tasks that a pattern under the `require` of a task matches to named. It leaves out a
+// task with `steps`, which nothing can require. Call it after patterns are expanded.
+func requestMatchedRecipes(in entry.Entries, names *names, named requests) {
+	for _, links := range in.Links[model.ByRequire] {
+		if !in.Resources[links.From].Footprint.IsRecipe || links.IsDerived || links.Closes {
+			continue
+		}
+		for _, item := range links.Items {
+			ref, _ := model.ParseRef(item.Text)
+			if n, exists := names.indexes[ref]; exists && isRequestable(&in.Resources[n]) {
+				named[[2]int{links.From, n}] = true
+			}
+		}
+	}
+}
+
+func isRequestable(r *model.Resource) bool {
+	return r.Footprint.IsRecipe && r.OnRequest && !hasSteps(*r)
+}
+
+// requestGenerators makes a task require the tasks that certainly generate its `inputs`. Each of pairs is {reader,
+// generator}. A pair has no dependency if that would form a cycle.
+func requestGenerators(resources []model.Resource, pairs [][2]int) {
+	isPair := map[[2]int]bool{}
+	for _, pair := range pairs {
+		if resources[pair[0]].Footprint.IsRecipe && isRequestable(&resources[pair[1]]) {
+			isPair[pair] = true
+		}
+	}
+	for n := 0; len(isPair) > 0 && n < len(resources); n++ {
+		for i, e := range resources[n].Upstream {
+			if isPair[[2]int{n, e.On}] {
+				resources[n].Upstream[i].By = model.ByRequire
+			}
+		}
+	}
+}
