@@ -7,6 +7,7 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/cli/complete"
 	"github.com/settle-cm/settle/cmd/internal/exit"
@@ -38,7 +39,8 @@ type taskCommand struct {
 
 	Parallel *int `placeholder:"N" help:"Run at most N resources at once. Default: parallel in the manifest, else 1."`
 	Grace    span `default:"10s" placeholder:"TIME" help:"Time that a command gets to end after a signal, before it is killed. Default: 10s."`
-	lockFlags
+	stateFlags
+	LockTimeout *span `placeholder:"TIME" help:"How long to wait for another run of the same manifest. Default: 10m, and only for a run in this checkout."`
 
 	Strict bool           `help:"Treat warnings of the manifest as problems (exit 65). A warning during the run fails its resource."`
 	CI     string         `enum:"auto,github,gitlab,none" default:"auto" placeholder:"SYSTEM" help:"Output for a CI system: auto (from environment variables), github, gitlab or none."`
@@ -67,7 +69,8 @@ func (c *taskCommand) reportFlags() *reportFlags {
 
 func (c *taskCommand) runFlags() *runFlags {
 	return &runFlags{
-		Parallel: c.Parallel, FailFast: true, Grace: c.Grace, StateDir: c.StateDir, LockTimeout: c.LockTimeout, Again: c.Again, Stream: new(true),
+		Parallel: c.Parallel, FailFast: true, Grace: c.Grace, StateDir: c.StateDir, LockTimeout: *cmp.Or(c.LockTimeout, new(span)),
+		Again: c.Again, Stream: new(true),
 	}
 }
 
@@ -130,12 +133,30 @@ func (c *taskCommand) call(a *app, path string, words []string) []exit.Ending {
 	if c.DryRun {
 		m = mode.Plan
 	}
-	j := a.newJob(m, *c.reportFlags(), *c.runFlags(), selectFlags{}, c.valueFlags)
-	ctx, stop := a.signals.Watch(context.Background(), j.Grace)
+	ctx, stop := a.signals.Watch(context.Background(), time.Duration(c.Grace))
 	defer stop()
-	options := j.LoadOptions(a.inputs(ctx, j.values, path))
-	options.DefersRequired = true
-	l := a.load(ctx, path, options)
+	var wait *task.Wait
+	if !c.DryRun && isRegularFile(path) { // a pipe cannot be loaded again
+		wait = task.NewWait((*time.Duration)(c.LockTimeout))
+	}
+	for values := a.inputs(ctx, c.valueFlags, path); ; a.rereadInputs(ctx, &values) {
+		j := a.newJob(m, *c.reportFlags(), *c.runFlags(), selectFlags{}, c.valueFlags)
+		j.Wait = wait
+		options := j.LoadOptions(values)
+		options.DefersRequired = true
+		l := a.load(ctx, path, options)
+		if refused := c.prepare(ctx, j, l, path, words); refused != nil {
+			return a.printRefusal(refused)
+		}
+		announce := func(text string) { a.err.PrintError(a.environSecrets.Redact(l.Redactor.Redact(text))) }
+		if !j.AcquireOrWait(ctx, l, announce) {
+			return a.runManifests(ctx, j, []*scope.Project{l})
+		}
+	}
+}
+
+// prepare looks up the names in the manifest at path, and selects their resources.
+func (c *taskCommand) prepare(ctx context.Context, j *job, l *scope.Project, path string, words []string) *exit.Refusal {
 	j.Task, j.Keep = &task.Call{}, journal.KeepAsBefore
 	if l.Refused == nil {
 		ids, refused := findTasks(l.Whole, hideCredentials(c.Names), path)
@@ -144,15 +165,14 @@ func (c *taskCommand) call(a *app, path string, words []string) []exit.Ending {
 			refused = j.Task.PassWords(ctx, l, words)
 		}
 		if refused != nil {
-			return a.printRefusal(refused)
+			return refused
 		}
 		j.Task.PassesStdin, j.Task.IsRaw = !terminal.IsTerminal(os.Stdin), c.Raw
 		j.Task.HasParallel, j.Task.HasTerminal = c.Parallel != nil, j.Terminal != nil
 		j.Selection.Only = ids
 	}
-	all := []*scope.Project{l}
-	j.Prepare(ctx, all)
-	return a.runManifests(ctx, j, all)
+	j.Prepare(ctx, []*scope.Project{l})
+	return nil
 }
 
 // list prints the names and descriptions of the commands.

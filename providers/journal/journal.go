@@ -47,6 +47,11 @@ type Holder struct {
 	Labels  map[string]string `json:"labels,omitempty"`  // of the run
 	IsTask  bool              `json:"task,omitempty"`    // settle task has started the run
 	model.RunOrigin
+
+	// A task decides by these whether to wait for the lock. A holder of 0.11 or earlier has none of them.
+	Dir       string `json:"manifest_dir,omitempty"`
+	Group     int    `json:"process_group,omitempty"`
+	InputPipe string `json:"input_pipe,omitempty"` // identifies standard input, if that is a pipe
 }
 
 // Snapshot is the state of an identity as it was when it was read.

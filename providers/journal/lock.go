@@ -79,6 +79,29 @@ func (s Store) Lock(ctx context.Context, wait time.Duration, me Holder) (*Journa
 	}
 }
 
+// AwaitRelease waits until the lock is free, or has another holder than h. It reports false if the deadline or the end of ctx
+// comes first. It writes nothing, so the name of a killed holder stays for the next Lock.
+func (s Store) AwaitRelease(ctx context.Context, deadline time.Time, h *Holder) bool {
+	for time.Now().Before(deadline) {
+		select {
+		case <-ctx.Done():
+			return false
+		case <-time.After(lockPause):
+		}
+		file, err := s.tryLock()
+		if err == nil {
+			_ = file.Close() // nothing was written
+		}
+		if !errors.Is(err, errLocked) { // the next Lock reports any other error
+			return true
+		}
+		if now := s.holder(); now != nil && now.Process != h.Process {
+			return true
+		}
+	}
+	return false
+}
+
 // tryLock opens and locks the lock file. If the state was removed between the two
 // steps, the lock protects nothing, so it starts over.
 func (s Store) tryLock() (*os.File, error) {

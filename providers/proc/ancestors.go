@@ -5,6 +5,8 @@ import (
 	"os"
 	"slices"
 	"strings"
+
+	"github.com/settle-cm/settle/model"
 )
 
 // maxAncestors ends the search if reused process ids form a loop.
@@ -25,6 +27,9 @@ func listAncestors() (pids []int) {
 	}
 	return pids
 }
+
+// IsAncestor reports whether p is a visible ancestor of settle.
+func IsAncestor(p model.Process) bool { return slices.Contains(listAncestors(), p.PID) && Alive(p) }
 
 // HasOwnStdout reports whether an ancestor has settle's standard error, but another standard output. That is so in a
 // shell pipeline and in a command substitution.

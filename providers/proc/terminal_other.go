@@ -14,3 +14,9 @@ func (Terminal) Run(ctx context.Context, c model.Command) (model.Exit, error) { 
 
 // WatchKeys returns a function that reports no key.
 func WatchKeys() (stop func() syscall.Signal) { return func() syscall.Signal { return 0 } }
+
+// OwnGroup returns 0, because this system has no process groups.
+func OwnGroup() int { return 0 }
+
+// IdentifyInputPipe returns "".
+func IdentifyInputPipe() string { return "" }

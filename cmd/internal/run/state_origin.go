@@ -11,6 +11,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/run/scope"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/journal"
+	"github.com/settle-cm/settle/providers/proc"
 )
 
 // newLockHolder returns the lock holder record for this process, including the run's origin (commit, user, timer) for the
@@ -20,6 +21,7 @@ func (j *Request) newLockHolder(ctx context.Context, l *scope.Project) journal.H
 	j.EnvironSecrets.RedactData(&labels)
 	h := state.DescribeProcess(l.Report.Run, l.Report.Started, labels)
 	h.IsPartial, h.IsTask = !j.Selection.SelectsAll(), j.Task != nil
+	h.Dir, h.Group, h.InputPipe = l.Source.Dir, proc.OwnGroup(), proc.IdentifyInputPipe()
 	if l.Guest != nil {
 		visitor := l.FindCheckout(ctx)
 		h.Commit, h.Operator = visitor.Commit, visitor.By

@@ -8,6 +8,7 @@ import (
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/journal"
+	"github.com/settle-cm/settle/providers/proc"
 )
 
 // A call is nested if a command of another run has started it, as through a git hook.
@@ -23,12 +24,14 @@ func MayBeNested() bool { return len(listCallers()) > 0 }
 
 func isNestedTooDeeply() bool { return len(listCallers()) >= maxNesting }
 
-// IsNestedIn reports whether a command of the holder's run has started this process. holder may be nil.
+// IsNestedIn reports whether a command of the holder's run has started this process. holder may be nil. sudo and env -i
+// drop SETTLE_RUN_ID, so the ancestors count too.
 func IsNestedIn(holder *journal.Holder) bool {
 	if holder == nil || holder.Run == "" {
 		return false
 	}
-	return slices.ContainsFunc(listCallers(), func(tag string) bool { return strings.HasPrefix(tag, holder.Run+"/") })
+	isOfHolder := func(tag string) bool { return strings.HasPrefix(tag, holder.Run+"/") }
+	return slices.ContainsFunc(listCallers(), isOfHolder) || proc.IsAncestor(holder.Process)
 }
 
 // AdviseNested returns the advice for a nested call that needs the lock of its caller. Waiting would not help. c is nil unless
