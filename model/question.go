@@ -11,11 +11,13 @@ const AlertPrefix = "alert:"
 // AlertType is the type name in the Body of an alert, which is decoded like a health check.
 const AlertType = "alerts"
 
-// Alert is a health check that only `settle check` runs, never an apply. Its Covers lists the resources whose outage would
-// explain a failure.
+// Alert is a health check that `settle check` runs, and that causes no rollback. Its Covers lists the resources whose outage
+// would explain a failure.
 type Alert struct {
 	Check
 	For time.Duration // how long the alert must fail before that counts as a Fault
+	// IsForApply is set by `apply: true`: each apply runs the alert at its end, and a failure is unmet.
+	IsForApply bool
 }
 
 // ListChecksAndAlerts returns the health checks, followed by the Check of each alert.

@@ -119,6 +119,7 @@ func newCheck(id string, body *model.Body) entry.Check {
 		Patience: model.DefaultPatience, Undoes: body.Bool("undo") || !body.Has("undo"),
 		Passes: max(1, body.Values["passes"].Int), HasPatience: body.Has("patience"), ListScripts: body.Footprint.ListScripts,
 	}}
+	c.IsForApply = body.Bool("apply")
 	if c.HasPatience {
 		c.Patience = body.Duration("patience")
 	}

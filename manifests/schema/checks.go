@@ -31,7 +31,7 @@ var CheckProperties = slices.Concat([]model.Property{
 }))
 
 // AlertProperties are the keys of an entry under `alerts`: CheckProperties without the keys that only affect a run, plus
-// `for`.
+// `for` and `apply`.
 var AlertProperties = listAlertProperties()
 
 func listAlertProperties() (list []model.Property) {
@@ -47,7 +47,9 @@ func listAlertProperties() (list []model.Property) {
 		}
 		list = append(list, p)
 	}
-	return append(list, model.Property{Name: "for", Kind: model.Duration, Default: "0s", Meaning: "how long the alert has to fail before that is a fault", Example: "30m"})
+	return append(list,
+		model.Property{Name: "for", Kind: model.Duration, Default: "0s", Meaning: "how long the alert has to fail before that is a fault", Example: "30m"},
+		model.Property{Name: "apply", Kind: model.Bool, Default: "false", Meaning: "with true, each apply also runs the alert at its end, and a failure is unmet", Example: "true"})
 }
 
 // QuestionKey describes one of the top-level keys `checks` and `alerts`, whose entries are health checks.

@@ -26,13 +26,15 @@ func (r *run) newSupervisor() *supervisor.Supervisor {
 	return supervisor.New(r.scope, logins)
 }
 
-// verifyAndUndo runs the post-apply verification, and rolls the run back if something regressed.
+// verifyAndUndo runs the post-apply verification, and rolls the run back if something regressed. Alerts come last,
+// because they cause no rollback.
 func (r *run) verifyAndUndo(ctx context.Context) {
 	walked := scope.LastPass{Manifest: r.last.Schedule.Manifest, Decisions: r.last.Decisions, Results: r.results}
 	walked.Planned = r.last.PlannedState()
 	walked.WithFacts = r.readFactsOfChecks(ctx)
 	err := r.supervisor.VerifyAndUndo(ctx, walked)
 	r.err = cmp.Or(r.err, err)
+	r.runAlerts(ctx)
 }
 
 // readFactsOfChecks reads the facts that only health checks and alerts use, which no pass needed. It returns the whole

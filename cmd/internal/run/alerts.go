@@ -1,0 +1,84 @@
+package run
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/cmd/internal/mode"
+	"github.com/settle-cm/settle/cmd/internal/run/verdict"
+	"github.com/settle-cm/settle/model"
+)
+
+// notePrefix begins a line in the output of a passed alert that the apply reports as a note.
+const notePrefix = "@note="
+
+// runAlerts runs the alerts with `apply: true`, and records each failure as unmet. It runs after all resources,
+// because an alert may test what a resource outside its role creates.
+func (r *run) runAlerts(ctx context.Context) {
+	alerts := r.scope.FindWhole().Alerts
+	isForApply := func(alert model.Alert) bool { return alert.IsForApply && alert.Spec != nil }
+	if !slices.ContainsFunc(alerts, isForApply) || !r.hasFinishedApply() {
+		return
+	}
+	isUnapplied := r.findUnapplied()
+	for _, alert := range alerts {
+		isLeftOut := r.scope.LeavesOut(&alert.Check) ||
+			slices.ContainsFunc(alert.Covers, func(id string) bool { return isUnapplied[id] })
+		if isForApply(alert) && !isLeftOut {
+			r.runAlert(ctx, alert.Check)
+		}
+	}
+}
+
+// hasFinishedApply reports whether the run is an apply that has reached its end, and whose changes stay.
+func (r *run) hasFinishedApply() bool {
+	if r.Mode != mode.Apply || r.Task != nil {
+		return false
+	}
+	awaitsReboot := slices.ContainsFunc(r.results, func(o model.Result) bool { return o.Status == model.Deferred })
+	return r.err == nil && !r.l.Report.IsUndone() && !awaitsReboot
+}
+
+// findUnapplied returns the ids of the enabled resources that have failed, or that the run has skipped or not selected.
+func (r *run) findUnapplied() map[string]bool {
+	isUnapplied := map[string]bool{}
+	for i := range r.l.Whole.Resources {
+		declared := &r.l.Whole.Resources[i]
+		isUnapplied[declared.ID()] = declared.Off == ""
+	}
+	for i := range r.results {
+		if o := &r.results[i]; o.Status == model.Stable || o.Status == model.Changed {
+			delete(isUnapplied, o.ID)
+		}
+	}
+	return isUnapplied
+}
+
+func (r *run) runAlert(ctx context.Context, alert model.Check) {
+	reader := &noteReader{FactReader: alert.Spec}
+	alert.Spec = reader
+	if err := verdict.Try(ctx, alert); err != nil && ctx.Err() == nil {
+		r.scope.AddUnmet(alert.ID, alert.Pos, err.Error())
+	}
+	for _, note := range reader.notes {
+		r.scope.Alert(note, "")
+	}
+}
+
+// noteReader collects the distinct notes from all attempts of an alert.
+type noteReader struct {
+	model.FactReader
+	notes []string
+}
+
+// Read runs the alert once.
+func (n *noteReader) Read(ctx context.Context) model.Reading {
+	reading := n.FactReader.Read(ctx)
+	for line := range strings.SplitSeq(reading.Text, "\n") {
+		if note, isNote := strings.CutPrefix(line, notePrefix); isNote && !slices.Contains(n.notes, note) {
+			n.notes = append(n.notes, note)
+		}
+	}
+	return reading
+}
