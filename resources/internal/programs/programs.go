@@ -138,6 +138,8 @@ type resource struct {
 	isOfUndo   bool     // decoded from an undo record
 	onceSecret []string // properties that contained a secret after the last run
 
+	storedItems []string // the items of lists in the last apply; see listItems
+
 	keys keyState
 
 	formerSecrets *secret.Redactor // for undo and pruning: secrets unknown to the run's redactor

@@ -11,8 +11,8 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Markers that LastState contains besides property names. stateCalm records the end of an alert, because an empty LastState
-// would leave the previous value in place.
+// Markers that LastState contains besides property names. stateCalm replaces the last alert or item, because an empty
+// LastState would leave the previous value in place.
 const (
 	stateAlerted = "@alerted"
 	stateCalm    = "@calm"
@@ -20,7 +20,7 @@ const (
 
 // listOnceSecret returns the property names that listSecrets stored in lastState.
 func listOnceSecret(lastState string) []string {
-	return slices.DeleteFunc(strings.Fields(lastState), func(word string) bool { return word == stateAlerted || word == stateCalm })
+	return slices.DeleteFunc(strings.Fields(lastState), func(word string) bool { return strings.HasPrefix(word, "@") })
 }
 
 // addReadings adds the `@metric` values to c, and the `@alert` lines unless the previous apply also had an alert.
@@ -37,11 +37,12 @@ func (r *resource) addReadings(c *change, have state, ask model.Ask) {
 	if c.Action == model.NoAction { // an unchanged object still has its previous secrets
 		secrets = cmp.Or(secrets, strings.Join(r.onceSecret, " "))
 	}
-	switch {
-	case len(alerts) > 0:
-		c.LastState = strings.TrimSpace(secrets + " " + stateAlerted)
-	case wasAlerted:
-		c.LastState = cmp.Or(secrets, stateCalm)
+	markers := r.listItems()
+	if len(alerts) > 0 {
+		markers = append(markers, stateAlerted)
+	}
+	if len(markers) > 0 || wasAlerted || len(r.storedItems) > 0 {
+		c.LastState = cmp.Or(joinWords(strings.Fields(secrets), markers), stateCalm)
 	}
 }
 

@@ -10,7 +10,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 	"sync"
 	"testing/fstest"
 	"time"
@@ -213,7 +212,7 @@ func (r *resource) compareFormer(ctx context.Context, ask model.Ask) (*kit.Chang
 	if c.lost != "" {
 		return &kit.Change{Decision: model.Decision{Keep: "its return " + c.lost}}, nil
 	}
-	c.LastState, c.Traces = strings.Join(r.onceSecret, " "), nil
+	c.LastState, c.Traces = joinWords(r.onceSecret, listStoredItems(ask.LastState), r.listItems()), nil
 	return &c.Change, nil
 }
 
