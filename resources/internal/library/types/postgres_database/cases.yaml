@@ -57,9 +57,20 @@
         sh sql 'SET ROLE "new owner"; SELECT FROM old; CREATE TABLE IF NOT EXISTS "my schema".t (n int)'
         sh sql "SELECT bool_and(has_database_privilege(r, 'second', 'create') AND NOT has_sequence_privilege(r, 'other', 'usage')
           AND has_sequence_privilege(r, 'counter', 'usage') = (r <> 'a, b')) FROM unnest(ARRAY['app', 're port', 'a, b']) r" | grep -x t
+    # Deleted grants are revoked, also for later tables. A remaining grant, a grant by hand and the rights of public stay.
+    - do: |
+        sh sql 'GRANT UPDATE ON old TO "re port"'
+        sed -i '/connect to PUBLIC/d; /usage on sequence/d; s/select on all tables in schema public/select on table public.old/; s/"create to a, b"//' settle.yaml
+      shows: [revoke select on all tables in schema public to re port]
+      verify: |
+        sh sql 'SET ROLE app; CREATE TABLE IF NOT EXISTS last (n int)'
+        sh sql 'SET ROLE "re port"; UPDATE old SET n = n'
+        sh sql "SELECT has_table_privilege('re port', 'later', 'select'), has_table_privilege('re port', 'last', 'select'),
+          has_sequence_privilege('app', 'counter', 'usage'), has_database_privilege('a, b', 'second', 'create'),
+          has_database_privilege('public', current_database(), 'connect')" | grep -x 'f|f|f|f|t'
     - do: sed -i 's/DATABASE second/DATABASE third/' settle.yaml
       refused: this resource is the database second
-    - do: sed -i 's/select on all/selct on all/; s/third/second/' settle.yaml
+    - do: sed -i 's/select on table/selct on table/; s/third/second/' settle.yaml
       refused: there is no privilege selct
     - resources: |
         - postgres_role: [app: {connection_limit: 9}]

@@ -30,7 +30,8 @@ vars:
       rights as in SQL, with names as they are: "all privileges on database shop to app" or just "connect, create to app", "all on schema public to app, migrate",
       "select on all tables in schema public to report", "usage on all sequences in schema public to app", "usage on sequence public.visits_id_seq to app", or
       "select, insert on table public.visits to report". A right on tables or sequences includes usage of their schema, and "all tables"
-      includes those that are created later. Since PostgreSQL 15, only the owner creates tables without a right on the schema. Other grants stay
+      includes those that are created later. Since PostgreSQL 15, only the owner creates tables without a right on the schema.
+      A deleted item is revoked. Other grants stay
   reassign_from:
     type: list
     adds: true

@@ -60,6 +60,17 @@
     - resources: |
         - postgres_role: [postgres: {login: false}]
       refused: has to stay a superuser
+    # A deleted membership is revoked, and the membership that was given by hand stays.
+    - resources: |
+        - postgres_role: [reader: {member_of: [pg_read_all_data, pg_signal_backend]}]
+    - resources: |
+        - postgres_role: [reader: {member_of: [pg_signal_backend]}]
+      do: su postgres -c "psql -Xq -c 'GRANT pg_monitor TO reader'"
+      shows: [it is a member of pg_read_all_data]
+      verify: |
+        su postgres -c "psql -XAt -c \"SELECT string_agg(roleid::regrole::text, ' ' ORDER BY roleid) FROM pg_auth_members
+          WHERE member = 'reader'::regrole\"" | grep -x 'pg_monitor pg_signal_backend'
+      undone: su postgres -c "psql -XAt -c \"SELECT pg_has_role('reader', 'pg_read_all_data', 'member')\"" | grep -x t
     - resources: |
         - postgres_role: [found: {ensure: absent}]
       verify: test -z "$(su postgres -c 'psql -XAt -c "\du found"')"

@@ -27,6 +27,9 @@ SELECT CASE WHEN m.member IS NULL THEN '@former=strangers=' || g WHEN is_strange
 FROM (SELECT unnest(string_to_array(:'groups', E'\n')), false UNION SELECT unnest(string_to_array(:'strangers', E'\n')), true) listed (g, is_stranger)
   LEFT JOIN pg_auth_members m ON pg_get_userbyid(roleid) = g AND pg_get_userbyid(member) = :'name' ORDER BY g;
 
+SELECT format(E'@drift=it is a member of %s\n@former=member_of=%1$s', pg_get_userbyid(roleid)) FROM pg_auth_members
+WHERE pg_get_userbyid(member) = :'name' AND pg_get_userbyid(roleid) = ANY (string_to_array(:'dropped', E'\n')) ORDER BY 1;
+
 \if :compares_password
   SELECT '@former=password=' || coalesce(rolpassword, '') FROM pg_authid WHERE rolname = :'name';
   \i password.sql

@@ -16,7 +16,7 @@ encode_password() {
 
 sql() {
   PGOPTIONS="$PGOPTIONS -c settle.password=$encoded" run_psql -v groups="${SETTLE_PROP_member_of-}" -v strangers="${SETTLE_PROP_strangers-}" \
-    -v has_password="${has_password:-false}" -v setting=settle.password -v prefers_perl=false "$@"
+    -v dropped="${SETTLE_DROPPED_member_of-}" -v has_password="${has_password:-false}" -v setting=settle.password -v prefers_perl=false "$@"
 }
 
 # verifier [STORED] computes the password's verifier here. It fails where perl or its Digest::SHA is missing; the server then does what it can.
@@ -65,7 +65,7 @@ each() {
   [ $((${#PGOPTIONS} + ${#encoded})) -lt 9000 ] || return 0 # the server takes 10,000 bytes
   [ -z "$has_password" ] || PGOPTIONS="$PGOPTIONS -c settle.password$1=$encoded"
   export "PASSWORD$1=$password"
-  enqueue "$1" groups="${SETTLE_PROP_member_of-}" strangers= has_password="${has_password:-false}" setting="settle.password$1" \
+  enqueue "$1" groups="${SETTLE_PROP_member_of-}" strangers= dropped= has_password="${has_password:-false}" setting="settle.password$1" \
     prefers_perl="$prefers_perl"
 }
 
