@@ -10,7 +10,7 @@
             environment: {TEXT: "a \"b\" \\n $c `d` %h 'é'\nnext ", DEBUG: true}
             command: |
               printf '%s\n' "$TEXT" >out
-              echo "$(id -un) ${DEBUG} é" >>out
+              echo "$(id -un) ${DEBUG} é$(printenv JOB_COMMAND)" >>out
   may_run: [service#job-report.timer]
   files:
     expected: "a \"b\" \\n $c `d` %h 'é'\nnext \nnobody true é\n"
@@ -19,6 +19,7 @@
     systemctl start job-report
     diff expected "/srv/100% job/out"
     test "$(stat -c %a /etc/default/job-report)" = 600
+    test "$(systemctl cat job-report | grep -c printf)" = 0
   drift: echo "# edited" >>/etc/systemd/system/job-report.timer
   undone: "! systemctl is-active job-report.timer"
   then:

@@ -21,8 +21,9 @@ vars:
     required: true
     verbatim: true
     description: |
-      text for "/bin/sh -e", or a list of exact words. Every user can read it, so put secrets into environment
+      text for "/bin/sh -e", or a list of exact words. It is stored with environment, in /etc/default/job-NAME
 
+      Every user sees the arguments of a running program, so prefer environment for a secret.
       Of a pipe, sh heeds only the last command. To heed each, write [bash, -eo, pipefail, -c, TEXT].
       Both go on after a failure before &&, so write && only in the last line.
   schedule:
@@ -76,7 +77,6 @@ alerts:
 resources:
   - file:
       - environment:
-          when: len(var.environment) > 0
           path: /etc/default/job-${var.name}
           jinja: environment.j2
           mode: "0600"
