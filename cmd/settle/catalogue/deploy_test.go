@@ -121,9 +121,11 @@ func (w web) servePHP(t *testing.T) {
 	w.save(t, "settle.yaml", "name: web\nprune: true\nresources:\n"+example)
 	const ask = "curl -s http://blog.example.org"
 	w.expect(t, `mkdir blog; echo '<?php echo exec("id -un"), " ", $_SERVER["REQUEST_URI"];' >blog/index.php
-settle apply --strict; `+ask+"/a/b; "+ask+"/missing.php; "+ask+"/uploads/a.php", 0, "blog /a/b", "404 Not Found", "403 Forbidden")
+settle apply --strict; `+ask+"/a/b; "+ask+"/missing.php", 0, "blog /a/b", "404 Not Found")
+	w.expect(t, "install -d -o blog /srv/blog/uploads; cp blog/index.php /srv/blog/uploads/a.php; "+
+		ask+"/uploads/a.php -w '%{http_code}'; rm -r /srv/blog/uploads", 0, "403", "!blog /")
 	w.expect(t, `mkdir blog/admin; cp blog/index.php blog/admin; cp blog/index.php blog/closed.php; cp blog/index.php blog/admin/other.php
-sed -i 's|config: |&location ~ closed { return 410; } location ^~ /admin/ { location = /admin/index.php { include snippets/php-blog.example.org.conf; } } |' settle.yaml
+echo '          config: location ~ closed { return 410; } location ^~ /admin/ { location = /admin/index.php { include snippets/php-blog.example.org.conf; } }' >>settle.yaml
 settle apply --strict; `+ask+"/admin/index.php; "+ask+"/closed.php; "+ask+"/admin/other.php", 0, "blog /admin/index.php", "410 Gone", "404 Not Found", "!<?php")
 	w.expect(t, `mv /srv/blog /srv/first; mkdir /srv/second; echo '<?php echo "second";' >/srv/second/index.php; ln -s first /srv/blog
 `+ask+"; ln -sfn second /srv/blog; "+ask+"; rm /srv/blog; mv /srv/first /srv/blog", 0, "blog /second")

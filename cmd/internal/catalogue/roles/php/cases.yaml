@@ -14,6 +14,21 @@
       grep -Fx 'notes|a "b" \n $c ${var.d} ; é|off|256M|5|50M|off|11'
     ls /var/lib/php/sessions-notes-notes/sess_*
   then:
+    # A script in a writable directory does not run, unless the root is writable. The site keeps its prepended file.
+    - do: |
+        mkdir -p /srv/site/admin; install -d -o notes /srv/site/uploads /srv/data; ln -s /srv/data /srv/site/shared
+        echo '<?php echo $seen, "ran";' | tee /srv/site/index.php /srv/site/admin/a.php /srv/site/uploads/a.php /srv/data/a.php
+        echo '<?php $seen = "pool ";' >/srv/pool.php; echo '<?php $seen = "admin ";' >/srv/admin.php
+        echo 'auto_prepend_file = /srv/admin.php' >/srv/site/admin/.user.ini
+        ask() { REQUEST_METHOD=GET DOCUMENT_ROOT=/srv/site SCRIPT_FILENAME=/srv/site/$1 cgi-fcgi -bind -connect /run/php/php*-pool-notes.sock; }
+        cp settle.yaml right.yaml
+        sed -i 's|settings: {|&open_basedir: /srv, auto_prepend_file: /srv/pool.php, |' settle.yaml; settle apply
+        ask index.php | grep -x 'pool ran'
+        ask admin/a.php | grep -x 'admin ran'
+        ask uploads/a.php | grep 'Status: 403'
+        ask shared/a.php | grep 'Status: 403'
+        chown notes /srv/site; ask uploads/a.php | grep -x 'pool ran'
+        mv right.yaml settle.yaml
     - do: |
         cp settle.yaml right.yaml
         sed -i s/memory_limit/memory_limt/ settle.yaml; settle apply 2>&1 | grep 'PHP has no setting memory_limt'

@@ -4,6 +4,10 @@ description: |
   Give a site the directory of the code as root, and php: ${output.php.NAME.socket}. www-data and the pool's user have
   to be able to read the code. Let the user own only the directories to which the code writes.
 
+  The pool answers 403 for a script in such a directory, because a visitor may have uploaded the script. The code can
+  still include it. If the user can write to the site's root too, as for a WordPress that updates itself, every script runs.
+  An open_basedir belongs under settings; anywhere else, it has to list /usr/local/lib/settle-php-guard.php.
+
   The pool tests at each request whether a file has changed. PHP's errors are in /var/log/nginx/error.log.
   Each pool keeps its sessions in /var/lib/php/sessions-NAME-USER, unless settings names another place.
   "settle check" finds a fault when php-fpm would not start again with its files.
@@ -112,6 +116,7 @@ resources:
           keep: true
           undo: false
           require: package#php-fpm
+      - guard: {path: /usr/local/lib/settle-php-guard.php, source: guard.php, mode: "0644"}
       - check: {path: /usr/local/lib/settle-check-pool, source: pool.sh, mode: "0755"}
       - php-check: {path: /usr/local/lib/settle-check-php, source: check.sh, mode: "0755"}
       - reload: {path: /usr/local/lib/settle-reload-php, source: reload.sh, mode: "0755"}
@@ -138,7 +143,7 @@ resources:
           jinja: pool.j2
           with: {socket: "/run/php/php${host.php}-pool-${var.name}.sock"}
           mode: "0600"
-          require: [user#account, file#sessions, file#check]
+          require: [user#account, file#sessions, file#guard, file#check]
           validate:
             - /usr/local/lib/settle-check-pool
             - /usr/sbin/php-fpm${host.php}
