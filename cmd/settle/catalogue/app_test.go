@@ -19,21 +19,20 @@ const commitAll = `commit() {
 func (w web) isolateBuild(t *testing.T) {
 	t.Helper()
 	const (
-		apply    = "settle apply --strict; cat /opt/settle-app/built/current/seen"
-		retry    = "settle apply --again --strict; cat /opt/settle-app/built/current/seen"
-		readable = "every user can read what it has written"
-		kept     = "the build is kept"
+		apply = "settle apply --strict; cat /opt/settle-app/built/current/seen"
+		retry = "settle apply --again --strict; cat /opt/settle-app/built/current/seen"
+		kept  = "the build is kept"
 	)
 	declare := func(key, more string) {
 		w.declare(t, `app: [built: {code: {url: /srv/git/built}, build: 'echo "build saw $KEY,$API." >seen',`+
 			` migrate: 'echo "migrate saw $KEY,$API."', environment: {KEY: `+key+"}, "+more+"}]")
 	}
 	declare("first", "")
-	w.expect(t, commitAll+"commit /srv/git/built; "+apply, 0, readable, "build saw first,.")
+	w.expect(t, commitAll+"commit /srv/git/built; "+apply, 0, "build saw first,.")
 	declare("second", "")
-	w.expect(t, apply, 0, kept, "!"+readable, "build saw first,.")
+	w.expect(t, apply, 0, kept, "build saw first,.")
 	declare("second", "build_environment: {}")
-	w.expect(t, apply, 0, "with a build", "!with a migration", "!"+readable, "!{} →", "build saw ,.")
+	w.expect(t, apply, 0, "with a build", "!with a migration", "!{} →", "build saw ,.")
 	w.expect(t, "settle undo --yes; cat /opt/settle-app/built/current/seen", 0, "build saw first,.")
 	declare("second", "build_environment: {API: one}")
 	w.expect(t, retry, 0, "build saw ,one.")

@@ -58,7 +58,8 @@ vars:
 
       bash goes on after a failure before &&, so write && only in the last line.
       It runs again after you edit build, build_environment, cwd, shared or shared_files, and after an upgrade of Debian,
-      unless a kept build matches. Every user can read what it writes into the code.
+      unless a kept build matches. Every user can read what it writes into the code, except a file that contains a secret
+      of environment, of 12 characters or more. An encoded secret is not found.
 
       For a private dependency, put the key and known_hosts into /var/lib/app-NAME/.ssh, as files of user with
       "before: app_version#NAME". If the account has a .ssh in a home of its own, ssh uses that directory instead.
@@ -70,9 +71,8 @@ vars:
       the variables for build, in place of environment and PORT; {} gives it none. A change builds again
 
       A kept build with the same variables is used again.
-      Without build_environment, build gets environment, and can store a secret where every user reads it. A change of
-      environment then keeps the build, with the values that it has stored.
-      Former builds stay readable after you add build_environment, so change each secret that a build has stored.
+      Without build_environment, a change of environment keeps the build, with the values that it has stored.
+      With build_environment, the code is not searched for secrets, so use it for a key that nginx has to serve in a file.
   migrate:
     type: string
     verbatim: true

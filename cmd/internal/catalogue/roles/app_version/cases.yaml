@@ -39,3 +39,21 @@
   edit: echo second >top/file; tar -czf web.tar.gz top
   drift: rm -r /opt/settle-app/packed/commits
   pruned: test ! -e /opt/settle-app/packed/version
+- name: only the application reads a file into which its build has written a secret
+  machine: true
+  packages: python3
+  setup: mkdir top; echo a-public-setting >top/page; tar -czf web.tar.gz top
+  resources: |
+    - app_version:
+        - closed:
+            file: web.tar.gz
+            strip: 1
+            user: daemon
+            environment: {DATABASE: "postgres://shop:long%20enough-word@db/shop", PLAIN: a-public-setting}
+            build: echo "$DATABASE" >'the url'; echo long enough-word >parsed; stat -c %a .. >during
+  verify: |
+    cd /opt/settle-app/closed/current
+    test "$(stat -c %a 'the url' parsed page ../code/.. | xargs) $(cat during)" = "400 400 444 755 750"
+  edit: echo second >top/page; tar -czf web.tar.gz top
+  drift: rm -r /opt/settle-app/closed/commits
+  pruned: test ! -e /opt/settle-app/closed/version

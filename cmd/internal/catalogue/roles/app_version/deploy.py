@@ -11,6 +11,7 @@ from pathlib import Path
 
 import artifact
 from account import hand_over, is_of_user, run_as_user
+from build_secrets import keep_secrets_private
 from common import BASE, DATA, DOWNLOADS, IS_UNDOING, Failure, read_property
 from remote import fetch, read_origin
 from version import Version
@@ -71,14 +72,12 @@ def build(version: Version) -> None:
             fetch(read_property("url"), version.commit, home / "code")
         hand_over(home / "code")
         link_shared(version)
-        run_as_user("build", settings.build, version.locate_cwd(), settings.list_build_variables())
+        with keep_secrets_private(version):
+            run_as_user("build", settings.build, version.locate_cwd(), settings.list_build_variables())
         stamp(home / "built")
     except Exception:
         remove_commit(home)  # it may have filled the disk of the running version
         raise
-    if settings.build and settings.build_environment is None and settings.environment:
-        print("\n@note=build got all of environment, and every user can read what it has written: "
-              "set build_environment, and change each secret that a build has stored, because former builds stay readable")
 
 
 def read_declared_source() -> str:
