@@ -12,6 +12,8 @@ import (
 	"syscall"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/settle-cm/settle/providers/journal"
 )
 
 // creatingDirs is locked from the creation of a directory in a backup until its parent is synced. So a directory that exists
@@ -36,10 +38,17 @@ func (u unsyncedDirs) makeDir(path string) error {
 
 // makePlace creates the directories for the copy of path in the backup dir, and the backup's index.
 func (u unsyncedDirs) makePlace(path, dir string) error {
+	index := filepath.Join(dir, BackupIndex)
+	isNew := !Exists(index)
+	if isNew {
+		if err := journal.PrepareBackup(dir); err != nil {
+			return err
+		}
+	}
 	if err := u.makeDir(filepath.Dir(filepath.Join(dir, path))); err != nil {
 		return err
 	}
-	if index := filepath.Join(dir, BackupIndex); !Exists(index) {
+	if isNew {
 		u[dir] = true
 		return os.WriteFile(index, nil, 0o600)
 	}

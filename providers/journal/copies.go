@@ -134,6 +134,14 @@ func MakePrivate(dir string) error {
 	return nil
 }
 
+// PrepareBackup creates the parent of a run's backup directory with MakePrivate, if dir is in the private directory.
+func PrepareBackup(dir string) error {
+	if !disk.IsWithin(dir, LocatePrivate()) {
+		return nil
+	}
+	return MakePrivate(filepath.Dir(dir))
+}
+
 // SavePrivateCheck saves the definition of a health check under a name that depends on its content.
 func SavePrivateCheck(name string, form []byte) error {
 	if ReadPrivateCheck(name) != nil {
