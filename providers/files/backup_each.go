@@ -9,6 +9,9 @@ import (
 	"os"
 	"path/filepath"
 
+	"golang.org/x/sys/unix"
+
+	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
 )
 
@@ -17,8 +20,11 @@ import (
 const maxSynced = 16
 
 // BackUpEach is like Backup for many entries, but copies a directory without its contents. It skips an entry that is
-// gone.
+// gone. It copies nothing if the copies would cut into the Reserve.
 func BackUpEach(paths []string, dir string) error {
+	if err := admitCopies(paths, dir); err != nil {
+		return err
+	}
 	creatingDirs.Lock()
 	defer creatingDirs.Unlock()
 	b := &backupBatch{dir: dir, unsynced: unsyncedDirs{}, syncsEach: len(paths) <= maxSynced}
@@ -35,6 +41,32 @@ func BackUpEach(paths []string, dir string) error {
 		return fmt.Errorf("write the backup %s: %w", dir, unsaved)
 	}
 	return err
+}
+
+// minMeasured is the size from which copies are compared with the free space.
+const minMeasured = 1 << 20
+
+// admitCopies returns an error if the entries would cut into the Reserve of the backup dir, which need not exist.
+func admitCopies(paths []string, dir string) error {
+	const blockSize = 512
+	var size int64
+	for _, path := range paths {
+		var st unix.Stat_t
+		if unix.Lstat(path, &st) == nil {
+			size += min(st.Size, st.Blocks*blockSize) // the copy of a sparse file is sparse
+		}
+	}
+	if size < minMeasured {
+		return nil
+	}
+	existing := dir
+	for !Exists(existing) && existing != filepath.Dir(existing) {
+		existing = filepath.Dir(existing)
+	}
+	if err := NewReserve(existing).Admit(size); err != nil {
+		return fmt.Errorf("back up %s to %s: %w", model.ListPaths(paths), dir, err)
+	}
+	return nil
 }
 
 // backupBatch is one call of BackUpEach.

@@ -86,11 +86,15 @@ func TestBackupPrecedesDestruction(t *testing.T) {
 			want: "error: refusing | too large",
 		},
 		{
-			name:     "a dump",
-			declared: "backup: true", get: dumps, verb: "say rows",
+			name: "a dump",
+			get:  dumps, verb: "say rows",
 			want: "streamed: rows | to load it, run: load < | calls: [get;dump;remove;get]",
 		},
-		{name: "no dump is requested", get: dumps, ask: plan, want: "lost without a backup | calls: [get;remove;get]"},
+		{
+			name:     "the dump is turned off",
+			declared: "backup: false", get: dumps, ask: plan,
+			want: "lost without a backup | calls: [get;remove;get]",
+		},
 		{
 			name:     "the dump fails",
 			declared: "backup: true", get: dumps, verb: "say rows; exit 1",

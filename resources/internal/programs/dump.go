@@ -14,20 +14,21 @@ import (
 	"github.com/settle-cm/settle/model/download"
 	"github.com/settle-cm/settle/model/value"
 	"github.com/settle-cm/settle/providers/files"
+	"github.com/settle-cm/settle/providers/journal"
 	"github.com/settle-cm/settle/providers/posix"
 )
 
-// propertyBackup is the property that enables the dump that a script offers with `@dump`.
+// propertyBackup is the property that can turn off the dump that a script offers with `@dump`.
 const propertyBackup = "backup"
 
 // partial is the suffix of an unfinished dump, so that a killed run leaves no dump that looks complete.
 const partial = ".partial"
 
-// isPrivate reports whether `sensitive` excludes a property from the ownership record. The identity and `backup: true` are
+// isPrivate reports whether `sensitive` excludes a property from the ownership record. The identity and `backup` are
 // always recorded, because pruning needs them.
 func (r *resource) isPrivate(e value.Entry) bool {
-	asksForDump := e.Key == propertyBackup && toText(e.Value) == "true"
-	return r.sensitive && !asksForDump && !slices.Contains(r.Identity, e.Key)
+	isSwitch := e.Key == propertyBackup && slices.Contains([]string{"true", "false"}, toText(e.Value))
+	return r.sensitive && !isSwitch && !slices.Contains(r.Identity, e.Key)
 }
 
 // planDump decides whether to dump the object's data before the change, and adds a note in a plan.
@@ -37,13 +38,13 @@ func (r *resource) planDump(c *change, have state, ask model.Ask) error {
 	}
 	loader := cmp.Or(have[saysDump]...)
 	wanted, _ := r.Values.At(propertyBackup)
-	note := "its data is lost without a backup: with backup: true, settle dumps it first"
+	note := "its data is lost without a backup, because of backup: false"
 	switch {
 	case loader == "", findProperty(r.Properties, propertyBackup).Name == "":
 		return r.fault(verbGet, errors.New("@dump needs the command that loads the dump, and the boolean property backup in type.yaml"))
-	case toText(wanted) != "true":
+	case toText(wanted) == "false":
 	case r.env.BackupDir == "":
-		return errors.New("backup: there is no state directory to keep the dump in")
+		return errors.New("backup: there is no state directory to keep the dump in; backup: false goes on without a dump")
 	default:
 		c.loader, note = loader, "settle first dumps its data into the backup of the run"
 	}
@@ -66,7 +67,7 @@ func (r *resource) backUp(ctx context.Context, stage model.Stage, effect *model.
 	name, size, err := r.saveDump(ctx, stage, effect)
 	if err != nil {
 		effect.Again = true
-		return fmt.Errorf("it stays as it is, because its backup has failed: %w", err)
+		return fmt.Errorf("it stays as it is, because its backup has failed: %w; backup: false goes on without a dump", err)
 	}
 	lead := ": "
 	if !r.sensitive { // omit a redacted command: a shell would expand its asterisks
@@ -80,7 +81,13 @@ var oddInFileName = model.Pattern(`[^A-Za-z0-9_]+`)
 
 // saveDump writes a dump into the run's backup directory, syncs it, and returns its path and size.
 func (r *resource) saveDump(ctx context.Context, stage model.Stage, effect *model.Effect) (name string, size int64, err error) {
-	backupDir := r.env.LocateStateBackup() // only `backup: true` asks for a dump
+	backupDir := r.env.BackupDir
+	if wanted, _ := r.Values.At(propertyBackup); toText(wanted) == "true" {
+		backupDir = r.env.LocateStateBackup()
+	}
+	if err := journal.PrepareBackup(backupDir); err != nil {
+		return "", 0, err
+	}
 	dir := filepath.Join(backupDir, files.BackupDumps)
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return "", 0, err
@@ -101,17 +108,24 @@ func (r *resource) saveDump(ctx context.Context, stage model.Stage, effect *mode
 	if err := os.Rename(file.Name(), name); err != nil {
 		return "", 0, err
 	}
-	return name, size, syncDirectories(dir, backupDir, filepath.Dir(backupDir), r.env.StateDir)
+	return name, size, syncDirectories(dir, backupDir, filepath.Dir(backupDir), filepath.Dir(filepath.Dir(backupDir)))
 }
 
-// writeDump runs the `dump` verb with file as its standard output.
+// writeDump runs the `dump` verb, and copies its standard output into file.
 func (r *resource) writeDump(ctx context.Context, stage model.Stage, effect *model.Effect, file *os.File) (size int64, err error) {
 	cmd, err := r.command(verbDump, nil)
 	if err != nil {
 		return 0, err
 	}
-	cmd.Timeout, cmd.StdoutFile = r.timeout, file.Name()
+	pipe, err := openDumpPipe(file)
+	if err != nil {
+		return 0, err
+	}
+	cmd.Timeout, cmd.StdoutFile = r.timeout, pipe.locate()
 	exit, err := stage.Record(r.env.Run)(ctx, cmd)
+	if unwritten := pipe.finish(); unwritten != nil { // the script's own error is only the closed pipe
+		return 0, fmt.Errorf("write the dump to %s: %w", filepath.Dir(file.Name()), model.WithoutPath(unwritten))
+	}
 	effect.Output += r.hide(exit.Output)
 	if err := r.explainExit(verbDump, exit, err); err != nil {
 		return 0, err
