@@ -235,23 +235,6 @@ func TestUnpackedTreeIsNotCompared(t *testing.T) { // a1
 	s.expect(map[string]string{"app/a": "one", "app/b": "two"})
 }
 
-func TestChangedURLWithoutAChecksumIsWarnedOf(t *testing.T) {
-	s := newSite(t)
-	one, _, _ := strings.Cut(s.release("1.tar.gz", map[string]string{"x": "one"}), ", checksum")
-	two, sum, _ := strings.Cut(s.release("2.tar.gz", map[string]string{"x": "two"}), ", checksum")
-	for _, place := range []string{"extract_parent: DIR/app", "path: DIR/kept.tar.gz"} {
-		s.facts = nil
-		s.step(model.Changed, "", 1, one, place)
-		for want, url := range map[string]string{"": one, "the url changed, and without a checksum nothing is fetched again: set checksum": two} {
-			s.step(model.Stable, "as declared", 0, url, place)
-			if got := strings.Join(s.walk(engine.Preview, url, place).Warnings, "; "); got != want {
-				t.Errorf("%s: warnings %q, want %q", place, got, want)
-			}
-		}
-		s.step(model.Changed, "checksum", 1, two+", checksum"+sum, place)
-	}
-}
-
 func TestArchiveIsKept(t *testing.T) {
 	s := newSite(t)
 	one := s.release("1.tar.gz", map[string]string{"x": "one"})

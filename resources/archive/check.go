@@ -34,6 +34,7 @@ type view struct {
 	adjust   bool // owner or group of the archive at path
 	clean    bool // the archive at path was kept before cleanup was declared
 	compare  bool // the url is another one and the checksum is not, and nothing else downloads it
+	refetch  bool // the url is another one, there is no checksum, and no content is due otherwise
 	adopt    bool // creates exists, and the declared archive is taken for the one that made it
 	uid, gid *uint32
 	unknown  error // declared users or groups that do not exist
@@ -74,8 +75,14 @@ func (a *archive) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 	if err != nil {
 		return d, err
 	}
+	if a.hasNewSource = a.findNewSource(ctx, &v, ask); a.hasNewSource {
+		a.renew(&v)
+		v.add("the file of its url has new content", model.CauseDiffers, cmp.Or(a.extract, a.path), "content")
+	}
 	d.Causes, d.Traces = v.causes, a.traces()
 	switch {
+	case v.refetch && !a.hasNewSource:
+		a.decideRefetch(ctx, &v, &d, ask)
 	case v.due():
 		d.Act, d.Reason, d.Action, d.Missing = true, strings.Join(v.reasons, "; "), v.action(), v.unpack || v.fetch && a.extract != ""
 		d.Obstacles = a.obstacles(&v, ask.Ahead)
@@ -134,9 +141,9 @@ func (a *archive) noteStable(v *view, ask model.Ask, d *model.Decision) {
 	switch {
 	case a.absent:
 	case a.request.Checksum.Hex == "":
-		// a query does not count here: a wrong guess about a token would warn in every run
-		if before, _, _ := strings.Cut(now.source, "?"); download.IsOtherSource(before, a.source()) {
-			d.Warnings = append(d.Warnings, "the url changed, and without a checksum nothing is fetched again: set checksum")
+		if now.source == "" && ask.RemembersState {
+			now.source = a.source()
+			d.LastState = now.String()
 		}
 	case ask.RemembersState:
 		if v.adopt {
@@ -248,6 +255,7 @@ func (a *archive) look(ctx context.Context, last, unfinished string) (view, erro
 	}
 	downloads := v.fetch || v.unpack && v.kept.Kind == disk.Missing
 	v.compare = !downloads && a.hasOnlyNewURL(v.last)
+	v.refetch = !v.fetch && !v.unpack && a.hasUncheckedNewURL(v.last)
 	if a.cleanup && v.kept.Kind != disk.Missing {
 		v.clean = true
 		v.add("cleanup removes "+a.path, model.CauseUnwanted, a.path, "")
@@ -274,6 +282,11 @@ func (a *archive) lookKept(ctx context.Context, v *view) error {
 	if v.kept.Kind == disk.Missing {
 		v.fetch, v.created = true, true
 		v.addCause(model.CauseMissing, a.path, "")
+		return nil
+	}
+	if a.hasKeptPage() {
+		v.fetch = true
+		v.add(a.path+" is a web page", model.CauseDiffers, a.path, "content")
 		return nil
 	}
 	declared := a.request.Checksum

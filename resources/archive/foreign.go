@@ -12,7 +12,7 @@ import (
 	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
-// A foreign file is a regular file that settle has not downloaded or unpacked. It goes to the backup before the
+// A foreign file is a regular file or a symlink that settle has not downloaded or unpacked. It goes to the backup before the
 // archive replaces or removes it. The last state has a stamp for each unpacked file, which is a short digest of its
 // name, size and modification time. So recognizing an unpacked file does not need its content.
 
@@ -53,6 +53,21 @@ func (t *attempt) keepsBackups() bool {
 	}
 	isForbidden := t.ForbidsCopies != nil && t.ForbidsCopies()
 	return t.stage.RemembersState && t.BackupDir != "" && !isForbidden
+}
+
+// refuseUnsavedPurge returns an error if `purge` would remove a file in a run that has no state for its backup.
+func (t *attempt) refuseUnsavedPurge(purged []string) error {
+	if t.backup != nil || t.BackupDir != "" {
+		return nil
+	}
+	for _, name := range purged {
+		path := filepath.Join(t.view.into, name)
+		if info, err := os.Lstat(path); err == nil && hasData(info) {
+			const advice = "backup: false goes on without a copy"
+			return fmt.Errorf("purge %s: there is no state directory to keep it in; %s", path, advice)
+		}
+	}
+	return nil
 }
 
 func (t *attempt) backUp(paths []string, isRemoval bool) error {
@@ -134,19 +149,31 @@ func (t *attempt) backUpTree(staged *os.Root, names []string) (err error) {
 		if err != nil || !hasData(info) {
 			continue
 		}
+		if isLink(info) && !t.purge { // unpacking may write through the link, which then stays
+			continue
+		}
 		isExempt := t.backup == nil && (unpacked[stamp(name, info)] || t.heldSecret(filepath.Join(t.extract, name)))
-		if !isExempt && !t.isStaged(staged, name, info.Size()) {
+		if !isExempt && !t.isStaged(staged, name, info) {
 			paths = append(paths, path)
 		}
 	}
 	return t.backUp(paths, false)
 }
 
-func hasData(info fs.FileInfo) bool { return info.Mode().IsRegular() && info.Size() > 0 }
+func hasData(info fs.FileInfo) bool {
+	return info.Mode().IsRegular() && info.Size() > 0 || isLink(info)
+}
+
+func isLink(info fs.FileInfo) bool { return info.Mode()&fs.ModeSymlink != 0 }
 
 // isStaged reports whether the staged tree has the same content under name.
-func (t *attempt) isStaged(staged *os.Root, name string, size int64) bool {
-	if info, err := staged.Lstat(name); err != nil || !info.Mode().IsRegular() || info.Size() != size {
+func (t *attempt) isStaged(staged *os.Root, name string, old fs.FileInfo) bool {
+	if isLink(old) {
+		want, errNext := staged.Readlink(name)
+		got, errHave := os.Readlink(filepath.Join(t.view.into, name))
+		return errNext == nil && errHave == nil && want == got
+	}
+	if info, err := staged.Lstat(name); err != nil || !info.Mode().IsRegular() || info.Size() != old.Size() {
 		return false
 	}
 	next, err := staged.Open(name)

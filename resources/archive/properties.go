@@ -29,7 +29,7 @@ var properties = []model.Property{
 		Name: "checksum", Kind: model.Line, Meaning: "checksum of the archive: sha256:HEX, sha512:HEX, or a line of sha256sum or sha512sum",
 		More: `settle verifies the download before it changes anything. When the checksum in the manifest changes, settle downloads and unpacks the archive again, also an older version. Without state, creates decides: settle assumes that existing paths come from this archive, and the reason says so.
 
-Without a checksum, a new url has no effect on a machine that already has the archive. A warning says so.`,
+Without a checksum, settle downloads the archive again if url changes, or if a file resource gives a file:// URL new content. If the content is the same as before, nothing changes. A download that begins like a web page fails, unless url or path ends in .html or .htm.`,
 		Example: "sha256:ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad",
 	},
 	{
@@ -42,7 +42,7 @@ An absolute name loses its first slash, as with tar. A name with .., a name thro
 	{Name: "strip", Kind: model.Int, Default: "0", Meaning: "how many leading directories to remove from each name in the archive", Example: "1"},
 	{
 		Name: "purge", Kind: model.Bool, Default: "false", Meaning: "remove everything from extract_parent that is not in the archive",
-		More: `Use it only for a directory that belongs to the archive alone. A plan lists what is in it.
+		More: `Use it only for a directory that belongs to the archive alone. A plan lists what is in it. A file that settle has not unpacked goes to the backup of the run first.
 
 The old tree is exchanged for the new one in one step, so no reader finds half of it. Only a directory of a container's image changes file by file: it cannot be exchanged. The directory cannot be a mount point, and no other resource can declare anything below it.`,
 		Example: "true",
