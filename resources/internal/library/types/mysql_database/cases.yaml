@@ -7,7 +7,7 @@
     drop.yaml: |
       resources:
         - mysql_database:
-            - it's `5%` $a \b: {ensure: absent, backup: true}
+            - it's `5%` $a \b: {ensure: absent}
   setup: systemctl start mariadb
   resources: |
     - mysql_database:
@@ -36,7 +36,7 @@
         settle apply drop.yaml >out; sql 'SELECT 1' 2>&1 | grep 'Unknown database'
         sh -ec "$(sed -n 's/.*to load it, run: //p' out)"
         test "$(sql 'SELECT CONCAT(s, HEX(b), f()) FROM t')" = 🐘00FF7
-      shows: ["with backup: true, settle dumps it first"]
+      shows: ["settle first dumps its data"]
       resources: |
         - mysql_database:
             - it's `5%` $a \b: {ensure: absent}

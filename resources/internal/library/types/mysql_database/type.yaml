@@ -1,7 +1,7 @@
 description: |
   a database of the local MariaDB or MySQL server
 
-  settle logs in as root through the socket, or as /root/.my.cnf says. `ensure: absent` drops the database with its data.
+  settle logs in as root through the socket, or as /root/.my.cnf says. `ensure: absent` dumps the database, and then drops it.
 example: |
   - shop: {encoding: utf8mb4}
 vars:
@@ -16,7 +16,7 @@ vars:
   backup:
     type: bool
     compare: false
-    description: dump the database into the backup of the run before it is dropped. If the dump fails, the database stays
+    description: false drops the database without a dump in the backup of the run. By default, the database stays if the dump fails
 after: [package#mariadb-server, package#default-mysql-server, package#mysql-server, service#mariadb, service#mysql, service#mysqld]
 program: database.sh
 get_many: true

@@ -6,7 +6,7 @@
     drop.yaml: |
       resources:
         - postgres_database:
-            - db='s "5%" $a \b: {ensure: absent, backup: true, port: 5432}
+            - db='s "5%" $a \b: {ensure: absent, port: 5432}
     sql: |
       cd /; setpriv --reuid postgres --regid postgres --clear-groups env PGDATABASE="db='s \"5%\" \$a \\b" psql -XAt -c "$1"
   setup: systemctl start postgresql
@@ -89,7 +89,7 @@
         settle apply drop.yaml >out; sh sql SELECT 2>&1 | grep 'does not exist'
         sh -ec "$(sed -n 's/.*to load it, run: //p' out)"
         sh sql 'SET ROLE "re port"; SELECT max(n) FROM old' | grep -x 1
-      shows: ["with backup: true, settle dumps it first"]
+      shows: ["settle first dumps its data"]
       resources: |
         - postgres_role: [own'er: {ensure: absent}]
         - postgres_database:

@@ -1,7 +1,7 @@
 description: |
   a database of the local PostgreSQL server
 
-  settle logs in as postgres through the socket. `ensure: absent` drops the database with its data, unless it is in use.
+  settle logs in as postgres through the socket. `ensure: absent` dumps the database, and then drops it, unless it is in use.
 example: |
   - shop: {owner: shop, encoding: UTF8, extensions: [pg_trgm], grants: [select on all tables in schema public to report]}
 vars:
@@ -41,7 +41,7 @@ vars:
   backup:
     type: bool
     compare: false
-    description: dump the database into the backup of the run before it is dropped. If the dump fails, the database stays
+    description: false drops the database without a dump in the backup of the run. By default, the database stays if the dump fails
 check:
   - that: len(var.name) <= 63
     message: PostgreSQL would cut a name that is longer than 63 bytes
