@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/bus"
@@ -208,8 +209,11 @@ func rolloutMachines(all []machineStatus, name string) []rollout.Machine {
 func (d *driver) end(machines []rollout.Machine) error {
 	r := d.rollout
 	t := rollout.Count(r, machines, d.opened, time.Now())
-	if err := d.a.printf("%s: %s\n", d.name(), tallyText(r, t)); err != nil || r.State == release.Done {
+	if err := d.a.printf("%s: %s\n", d.name(), tallyText(r, t)); err != nil {
 		return err
+	}
+	if r.State == release.Done {
+		return d.reportUnmet(machines)
 	}
 	if err := d.a.printf("%s", explainTally(r, t, machines)); err != nil {
 		return err
@@ -219,4 +223,18 @@ func (d *driver) end(machines []rollout.Machine) error {
 		text += fmt.Sprintf("; updated machines go back to %s@%d and apply its manifest; other changes are not undone", r.Name, r.Before)
 	}
 	return exitWith(exitHalted, errors.New(text+"\n"+nextStep(r, t)))
+}
+
+// reportUnmet prints the unmet differences of a finished rollout's machines, and returns an error if there are any.
+func (d *driver) reportUnmet(machines []rollout.Machine) error {
+	unmet := slices.DeleteFunc(slices.Clone(machines), func(m rollout.Machine) bool {
+		return m.Status.Version != d.rollout.Version || !m.Status.IsOnlyUnmet()
+	})
+	if len(unmet) == 0 {
+		return nil
+	}
+	if err := d.a.printf("%s", explainTally(d.rollout, nil, unmet)); err != nil {
+		return err
+	}
+	return exitWith(exitFailed, fmt.Errorf("%s: differences remain on %s", d.name(), model.CountNoun(len(unmet), "machine")))
 }

@@ -102,6 +102,18 @@ func TestCanariesRunAgainAfterTheirSoak(t *testing.T) {
 	}
 }
 
+// recurse_mode leaves a file that has a hard link outside of the directory, which is unmet.
+func TestAnUnmetDifferenceDoesNotHaltARollout(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, "", "web1", "web2")
+	w.agents("web1", "web2")
+	w.sh("mkdir -p web1/tree; install -m 644 /dev/null web1/outside; ln web1/outside web1/tree/inside")
+	w.publishWith(`  - file: [tree: {path: "${var.root}/tree", ensure: directory, mode: o=, recurse_mode: true}]` + "\n")
+	w.says("rollout web@2 --sign key --first web1 --soak 1s", exitFailed,
+		"web@2: done", "2 done", "web1: check:settle/unmet/file#tree failed", "differences remain on 1 machine")
+	w.says("machines web2", 0, "web@2   ok")
+}
+
 func TestARolloutDoesNotWaitForMachinesThatWereDown(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, "", "up", "stopped", "crashed")

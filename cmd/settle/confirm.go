@@ -14,11 +14,11 @@ func (a *app) confirm(j *job, paths []string) ([]exit.Ending, bool) {
 	endings := a.walk(plan, paths)
 	report := endings[0].Report
 	isDue := report.Pending() > 0 || a.caller.needsEmptyApply() || plan.ReviewsUpgrade()
-	if plan.HasPlan() && report.ExitCode == exit.OK && isDue && a.askToApply(report) {
+	if plan.HasPlan() && exit.HasFinished(report) && isDue && a.askToApply(report) {
 		j.HoldToShown(&plan.Request)
 		return nil, true
 	}
-	if report.ExitCode == exit.Failed {
+	if report.ExitCode == exit.Failed && !report.IsOnlyUnmet() {
 		a.caller.reportFailedPlan()
 	}
 	a.writeReports(j.report.Report, &endings[0])

@@ -39,6 +39,9 @@ func RefuseForbiddenGuards(results []model.Result, reports []model.ResourceRepor
 	return nil
 }
 
+// HasFinished reports whether a run has done all that it could: it has succeeded, or only unmet differences remain.
+func HasFinished(r *model.Report) bool { return IsSuccess(r.ExitCode) || r.IsOnlyUnmet() }
+
 // failsChecks reports whether the run counts as failed because of a health check, a rollback or an undo hold. A failed
 // health check does not fail a plan with pending changes, which may fix it.
 func failsChecks(r *model.Report) bool {

@@ -39,12 +39,14 @@ func TopicOf(r *model.Report) string {
 		return "logins#who-must-stay-out"
 	case r.Held != nil || r.Undo != nil:
 		return "undo-reference"
-	case r.CountFailedChecks() > len(r.ListEarlyChecks()):
+	case r.CountFailedChecks() > len(r.ListEarlyChecks())+r.CountUnmet():
 		return "undo-reference#checks"
 	case slices.ContainsFunc(r.Problems, func(p model.Problem) bool { return strings.HasSuffix(p.File, ".age") }):
 		return "secrets"
 	case len(r.Problems) > 0, r.ExitCode == Denied, r.Summary.Count[model.Failed] > 0 && r.Manifest != "":
 		return "troubleshooting#messages"
+	case r.CountUnmet() > 0:
+		return "reference#unmet"
 	}
 	return ""
 }

@@ -9,8 +9,8 @@ import (
 // reportUnmet adds one failed check for each id with unmet differences. It runs after the health checks and any
 // rollback, so nothing is skipped, rolled back or held for a difference.
 //
-// A difference is only a warning under `ignore_failure`, in a task, which does not apply the whole manifest, and after
-// a rollback, which may have removed the difference.
+// A difference is only a warning under `ignore_failure`, in a task, which does not apply the whole manifest, after
+// a rollback, which may have removed the difference, and if a resource is deferred, so that the exit code stays 75.
 func (r *run) reportUnmet() {
 	found := r.listUnmet()
 	if len(found) == 0 {
@@ -22,7 +22,9 @@ func (r *run) reportUnmet() {
 			isIgnored[declared.ID()] = true
 		}
 	}
-	onlyWarns, checkOf := r.Task != nil || report.IsUndone(), map[string]int{}
+	isDeferred := func(o model.Result) bool { return o.Status == model.Deferred }
+	onlyWarns := r.Task != nil || report.IsUndone() || slices.ContainsFunc(r.results, isDeferred)
+	checkOf := map[string]int{}
 	for _, p := range found {
 		at, hasCheck := checkOf[p.ID]
 		switch {

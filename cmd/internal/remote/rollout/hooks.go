@@ -112,7 +112,7 @@ func (r *Run) concludeHooks(ctx context.Context, n int, o *runinfo.HostRun) {
 	switch s := r.session(n); {
 	case !d.isBegun && d.earlier == nil:
 		return
-	case !exit.IsSuccess(o.ExitCode):
+	case !exit.HasFinished(&o.Report):
 		r.skipAfter(d, o, "the host has not ended well")
 	case s == nil || s.reboot.Boot != "":
 		r.skipAfter(d, o, "the reboot is still to come")
@@ -152,7 +152,7 @@ func (r *Run) planHooks(n int, o *runinfo.HostRun) {
 		}
 	}
 	switch earlier := r.drains[n].earlier; {
-	case !exit.IsSuccess(o.ExitCode) || o.Held != nil: // the apply would fail, so `after` would not run
+	case !exit.HasFinished(&o.Report) || o.Held != nil: // the apply would fail, so `after` would not run
 		after = nil
 	case earlier == nil:
 	case earlier.IsWhole:

@@ -151,7 +151,7 @@ type step func(ctx context.Context, n int) (client.Result, error)
 // hasFailed reports whether a host counts toward the failure limit. Unreachable, locked and paused hosts do not, since the
 // manifest is not at fault. A broken connection does, since the run may have caused it.
 func hasFailed(o *runinfo.HostRun) bool {
-	return o.Connection == runinfo.Broken || !slices.Contains([]int{exit.OK, exit.Pending, exit.Later}, o.ExitCode)
+	return o.Connection == runinfo.Broken || !exit.HasFinished(&o.Report) && o.ExitCode != exit.Later
 }
 
 func (r *Run) together(ctx context.Context, some []int, most int, do step) {

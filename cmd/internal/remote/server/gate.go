@@ -57,7 +57,7 @@ func (g *Guest) OpenGate(isWhole bool) func(context.Context) bool {
 // awaitRelease waits for the controller's `after` hook to succeed, and then removes the drained marker. Without a reply,
 // the hook stays pending.
 func (g *Guest) awaitRelease(report *model.Report) {
-	if mode.Parse(report.Mode) == mode.Plan || !exit.IsSuccess(report.ExitCode) || !g.IsDrained() {
+	if mode.Parse(report.Mode) == mode.Plan || !exit.HasFinished(report) || !g.IsDrained() {
 		return
 	}
 	if order, _ := g.link.current.Load().receive(g.signals); order.Release {

@@ -110,19 +110,19 @@ func (a *Agent) note(s *status.Release, code int, report *runner.Report) {
 	if report != nil {
 		a.settle = report.Version
 		s.Run.ID, s.Run.Started, s.Run.Summary = report.Run, report.Started, counted(report.Summary)
-		s.Why = shorten(report.Error)
+		s.Why, s.Run.IsOnlyUnmet = shorten(report.Error), a.Config.Mode == "apply" && report.IsOnlyUnmet()
 		if s.State == status.Later && report.IsPaused() {
 			s.State = status.Paused
 		}
 		all := failures(report)
 		s.Failure, s.More = all[:min(len(all), maxListed)], max(len(all)-maxListed, 0)
 	}
-	if code != runner.ExitOK {
+	if code != runner.ExitOK && s.Why == "" {
+		s.Why = fmt.Sprintf("settle exited with %d", code)
+	}
+	if code != runner.ExitOK && !s.IsOnlyUnmet() {
 		if code != runner.ExitLater {
 			s.Good = time.Time{}
-		}
-		if s.Why == "" {
-			s.Why = fmt.Sprintf("settle exited with %d", code)
 		}
 		return
 	}

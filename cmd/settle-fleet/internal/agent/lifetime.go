@@ -48,8 +48,11 @@ func (a *Agent) noteReplacement(ctx context.Context, s *status.Status) (code int
 	}
 	for name, r := range s.Releases {
 		switch {
-		case r.State != status.OK:
+		case r.State != status.OK && !r.IsOnlyUnmet():
 		case err != nil:
+			if r.Run != nil {
+				r.Run.IsOnlyUnmet = false
+			}
 			r.State, r.Why, r.Good = status.Failed, shorten(err.Error()), time.Time{}
 		case replaced && a.Listens:
 			r.State = status.Restarting

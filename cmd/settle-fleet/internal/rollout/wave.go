@@ -108,7 +108,7 @@ func Refuses(r *release.Rollout, s *status.Release) bool {
 func answer(r *release.Rollout, m *Machine) Answer {
 	s := &m.Status
 	switch {
-	case s.Version == r.Version && s.State == status.Failed && !s.Interrupted():
+	case s.Version == r.Version && s.State == status.Failed && !s.Interrupted() && !s.IsOnlyUnmet():
 		return Failed // even if the machine has since gone down
 	case m.Plans && !Refuses(r, s):
 		return ""
@@ -126,12 +126,13 @@ func answer(r *release.Rollout, m *Machine) Answer {
 	return Waiting
 }
 
-// answerWithRelease is answer for a machine that has accepted the release. A failed status here means an interrupted run.
+// answerWithRelease is answer for a machine that has accepted the release. A failed status here means an interrupted run, or
+// unmet differences.
 func answerWithRelease(m *Machine) Answer {
 	switch s := &m.Status; {
-	case s.State == status.Failed, m.Silent:
+	case s.State == status.Failed && !s.IsOnlyUnmet(), m.Silent:
 		return Stopped
-	case s.State != status.OK:
+	case s.State != status.OK && !s.IsOnlyUnmet():
 		return Waiting
 	}
 	return Done

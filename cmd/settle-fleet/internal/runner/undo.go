@@ -36,6 +36,18 @@ func (r *Report) ListVerdicts() (lines []string) {
 	return lines
 }
 
+// IsOnlyUnmet is model.Report.IsOnlyUnmet for the part of the report that an agent reads.
+func (r *Report) IsOnlyUnmet() bool {
+	whole := model.Report{ExitCode: r.ExitCode, Error: r.Error, Held: r.Held}
+	for key, n := range r.Summary {
+		whole.Summary.Set(key, n)
+	}
+	for _, check := range r.Checks {
+		whole.Checks = append(whole.Checks, model.CheckReport{ID: check.ID, Status: model.CheckStatus(check.Status)})
+	}
+	return r.Undo == nil && whole.IsOnlyUnmet()
+}
+
 func adviseOnHold(held *model.Held) string {
 	if held.IsSticky { // no edit ends the hold of `settle undo`
 		return "publish the fix with a higher again: in the manifest"

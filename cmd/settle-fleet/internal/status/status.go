@@ -77,6 +77,8 @@ type Run struct {
 	Started time.Time      `json:"started,omitzero"`
 	Exit    int            `json:"exit_code"`
 	Summary map[string]int `json:"summary,omitempty"`
+	// IsOnlyUnmet is set if unmet differences are the only reason for exit code 1. The state is Failed, but a rollout goes on.
+	IsOnlyUnmet bool `json:"only_unmet,omitempty"`
 }
 
 // Drift lists the changes of a run whose version was unchanged.
@@ -109,6 +111,9 @@ func (r *Release) FailureLines() []string {
 	}
 	return append(slices.Clone(r.Failure), fmt.Sprintf("… and %d more: settle-fleet show lists them", r.More))
 }
+
+// IsOnlyUnmet reports whether the last run has applied the release, and has failed only for unmet differences.
+func (r *Release) IsOnlyUnmet() bool { return r.State == Failed && r.Run != nil && r.Run.IsOnlyUnmet }
 
 // Interrupted reports whether a signal has ended the last run.
 func (r *Release) Interrupted() bool { return r.Run != nil && r.Run.Exit > 128 }
