@@ -82,6 +82,8 @@ func (w *work) causes(object model.Object, u units.Unit) (list []model.Cause) {
 		switch s.verb {
 		case "start":
 			c.Property, c.From, c.To = "ensure", u.Active, "running"
+		case "start part":
+			c.Object, c.Property, c.From, c.To = model.UnitObject(s.unit), "ensure", "failed", "running"
 		case "stop":
 			c.Property, c.From, c.To = "ensure", u.Active, "stopped"
 		case "enable", "disable":
@@ -179,8 +181,9 @@ func (d *declaration) decideEnable(u units.Unit, in situation, w *work) error {
 	switch u.File {
 	case "enabled":
 		in.links.follow(u, w)
-	case "static", "generated":
-		w.warnings = append(w.warnings, whyNotEnabled(d.unit, u.File))
+	case "static": // see listUnmet
+	case "generated": // its generator may start it at boot
+		w.warnings = append(w.warnings, d.unit+" is generated from other configuration, such as /etc/fstab, and cannot be enabled: change that configuration")
 	case "indirect", "alias":
 		w.addMaybe("enable", u.ID, u.File+": only systemctl enable can tell whether a link is missing")
 	case "masked", "masked-runtime":
@@ -197,12 +200,12 @@ func (d *declaration) decideEnable(u units.Unit, in situation, w *work) error {
 	return nil
 }
 
-// whyNotEnabled explains why a unit without an [Install] section stays as it is.
-func whyNotEnabled(unit, state string) string {
-	if state == "static" {
-		return unit + " has no [Install] section and cannot be enabled: units that want it start it"
+// listUnmet returns the differences between a unit and its declaration that no step repairs.
+func (d *declaration) listUnmet(u units.Unit) []string {
+	if !isTrue(d.enable) || u.File != "static" {
+		return nil
 	}
-	return unit + " is generated from other configuration, such as /etc/fstab, and cannot be enabled: change that configuration"
+	return []string{d.unit + " has no [Install] section and cannot be enabled: add that section, or drop enable if other units start it"}
 }
 
 func (d *declaration) decideDisable(u units.Unit, l links, w *work) {

@@ -162,10 +162,14 @@ func TestDecideEnable(t *testing.T) {
 	}
 }
 
-func TestEnablingWhatCannotBeEnabledWarns(t *testing.T) {
+func TestEnablingWhatCannotBeEnabledIsReported(t *testing.T) {
 	for state, want := range map[string]string{"static": "has no [Install] section", "generated": "is generated from other configuration", "enabled": ""} {
-		w, err := (&declaration{unit: "x.service", ensure: "any", enable: yes()}).decide(unitIn("active", "running", state), situation{})
-		if got := strings.Join(w.warnings, "; "); err != nil || (want == "") != (got == "") || !strings.Contains(got, want) {
+		d, u := &declaration{unit: "x.service", ensure: "any", enable: yes()}, unitIn("active", "running", state)
+		w, err := d.decide(u, situation{})
+		if isUnmet := d.listUnmet(u) != nil; isUnmet != (state == "static") {
+			t.Errorf("%s: unmet is %t", state, isUnmet)
+		}
+		if got := strings.Join(append(w.warnings, d.listUnmet(u)...), "; "); err != nil || (want == "") != (got == "") || !strings.Contains(got, want) {
 			t.Errorf("%s: warning %q, error %v; want %q", state, got, err, want)
 		}
 	}

@@ -76,18 +76,42 @@ func judgeParts(id string, parts []units.Unit) model.Sign {
 	return sign
 }
 
-// noteFailedParts returns a note for each failed sub-unit of a service with `ensure: running`. It skips sub-units that have
-// their own resource.
-func (s *service) noteFailedParts(ctx context.Context, m Manager, u units.Unit) (notes []string) {
+// listPartsToStart returns the failed sub-units of a service with `ensure: running`. It skips sub-units that have their own
+// resource.
+func (s *service) listPartsToStart(ctx context.Context, m Manager, u units.Unit) []units.Unit {
 	if s.ensure != "running" {
 		return nil
 	}
-	for _, part := range m.listFailedParts(ctx, u) {
-		if _, isDeclared := s.machine.declared.Load(part.ID); !isDeclared {
-			notes = append(notes, fmt.Sprintf("%s: see systemctl status %s", &partError{part}, part.ID))
-		}
+	return slices.DeleteFunc(m.listFailedParts(ctx, u), func(part units.Unit) bool {
+		_, isDeclared := s.machine.declared.Load(part.ID)
+		return isDeclared
+	})
+}
+
+// addPartStarts adds a step for each failed sub-unit. startParts takes these steps.
+func (w *work) addPartStarts(parts []units.Unit) {
+	for _, part := range parts {
+		w.add("start part", part.ID, (&partError{part}).Error(), part.ID+" "+part.State(), part.ID+" running")
 	}
-	return notes
+}
+
+// startParts starts the failed sub-units of u, unless verb has just tried that. It returns a message for each sub-unit
+// that stays down. That is an unmet difference and no failure, because the other sub-units may be all that dependents need.
+func (r *run) startParts(ctx context.Context, verb string, u units.Unit) (unmet []string, err error) {
+	down := r.service.listPartsToStart(ctx, r.manager, u)
+	if count := len(down); count > 0 && verb != "start" && verb != "restart" {
+		for _, part := range down {
+			_, _ = r.manager.Do(ctx, r.stage, showTimeout, "reset-failed", part.ID) // lifts the limit on starts
+			_, _ = r.do(ctx, step{verb: "start", unit: part.ID})                    // the next query shows a failure
+		}
+		err = r.watch(ctx, "start", u.Restarts)
+		down = r.service.listPartsToStart(ctx, r.manager, u)
+		r.changed = r.changed || len(down) < count
+	}
+	for _, part := range down {
+		unmet = append(unmet, fmt.Sprintf("%s: see systemctl status %s", &partError{part}, part.ID))
+	}
+	return unmet, err
 }
 
 // verifyParts returns an error if a sub-unit that was running before a step has since failed.

@@ -171,6 +171,9 @@ func (s *service) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 	if refreshed && !w.isDue() && s.isBehindSocket(u) { // the socket listens while sshd is stopped
 		w.addMaybe("follow", u.ID, "its socket may have new ports")
 	}
+	if err == nil && !w.isDue() { // otherwise Run looks at the parts after its steps
+		w.addPartStarts(s.listPartsToStart(ctx, m, u))
+	}
 	decision := model.Decision{
 		Act: w.isDue(), Action: w.action(), Reason: w.reason(ask, refreshed), MayChange: !w.isCertain(),
 		Diff: strings.Join(w.diff, "\n"), Warnings: w.warnings, Causes: w.causes(model.UnitObject(s.unit), u), Traces: s.traces(&w, u, m),
@@ -199,9 +202,7 @@ func (s *service) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 	}
 	if !decision.Act || ask.Preview { // else Run tells what is left
 		decision.Warnings = append(decision.Warnings, s.listSocketWarnings(m, u)...)
-	}
-	if !decision.Act {
-		decision.Notes = append(decision.Notes, s.noteFailedParts(ctx, m, u)...)
+		decision.Unmet = d.listUnmet(u)
 	}
 	if !refreshed || s.ensure != "running" { // a refreshed one acts in any state
 		decision.Read = []string{"service"}
@@ -269,7 +270,10 @@ func (s *service) Run(ctx context.Context, stage model.Stage) (model.Effect, err
 	if failure != nil {
 		return r.explainFailure(ctx, effect, after, verb, failure)
 	}
-	effect.Notes = append(effect.Notes, s.noteFailedParts(ctx, m, after)...)
+	if err == nil {
+		effect.Unmet, err = r.startParts(ctx, verb, after)
+		effect.Unmet, effect.Began = append(effect.Unmet, d.listUnmet(after)...), effect.Began || r.changed
+	}
 	s.machine.query.forgetStale(s.unit)
 	if effect.Unchanged = !effect.Began; effect.Unchanged {
 		effect.Reason = describe(after)

@@ -31,8 +31,14 @@ systemctl daemon-reload; ! systemctl start piece@manual`)
 	h.sh("systemctl kill -s KILL piece@main")
 	h.await("systemctl -q is-failed piece@main")
 	expect("check", "good", 1, part+" (signal, status 9); see systemctl status piece@main.service")
-	expect("apply --strict --detailed-exitcode", "good", 0, part)
-	expect("apply", "wrong", 0, part) // it did not run before this refresh
+	expect("plan --detailed-exitcode", "good", 2, part)
+	expect("apply --strict --detailed-exitcode", "good", 2, part)
+	h.expect("piece@main", "ActiveState", "active")
+
+	h.sh("systemctl kill -s KILL piece@main")
+	h.await("systemctl -q is-failed piece@main")
+	expect("apply", "wrong", 1, "settle/unmet/service#whole") // it did not run before this refresh
+	expect("apply", "wrong", 1, "settle/unmet/service#whole") // its start fails
 	expect("apply", "good", 0, noPart)
 	expect("apply", "wrong", 1, "restart: "+part)
 	expect("apply", "good", 0, noPart)
@@ -72,7 +78,7 @@ systemctl add-wants group@pair.service dud.service 2>&1; systemctl start dud; sy
 	h.await("systemctl -q is-failed dud && systemctl -q is-failed member@down")
 	h.says("apply", manifest("pair", "restart"), 1, "service#group passes again")
 	h.expect("member@pair", "ActiveState", "active")
-	h.says("apply", manifest("down", "restart"), 0, "systemctl status member@down.service")
+	h.says("apply", manifest("down", "restart"), 1, "settle/unmet/service#group", "systemctl status member@down.service")
 	h.sh("grep -q wrong /root/member.down")
 }
 

@@ -29,7 +29,7 @@ func (h *host) testOffline() {
 	h.sh("systemctl disable -q runtime gone")
 	h.testWithoutRoot()
 	h.converges("runtime: {ensure: any, enable: true}", "nick: {ensure: any, enable: true}", "maskable: {ensure: any, masked: true}",
-		"static: {ensure: any, enable: true}", "app@green: {ensure: any, enable: true}")
+		"app@green: {ensure: any, enable: true}")
 	if states := h.sh("systemctl is-enabled runtime behind maskable app@green || true"); states != "enabled\nenabled\nmasked\nenabled" {
 		h.t.Errorf("states\n%s", states)
 	}

@@ -35,7 +35,7 @@ systemctl -q disable --now ssh.service; systemctl -q enable --now ssh.socket; sy
 
 	const reloads, idles = "refresh: reload, steady: 0", "ensure: any, steady: 0"
 	h.changeSSHD("apply", "Port 2222", reloads, outcome{1, "22", "the change of port 2222 has no effect"})
-	h.changeSSHD("apply", "Port 2222", reloads, outcome{0, "22", "nothing listens on port 2222"}) // the owed refresh changes no port
+	h.changeSSHD("apply", "Port 2222", reloads, outcome{1, "22", "nothing listens on port 2222"}) // the owed refresh changes no port
 	h.changeSSHD("apply", "Port  22", reloads, outcome{0, "22", "restarted sshd"})                // a reload would end Debian's
 	h.expect("ssh", "ActiveState", "active")
 	// After this reload, systemd alone holds the port of the socket.

@@ -21,18 +21,19 @@ systemctl enable -q gone; systemctl start gone; systemctl show -p UnitFileState 
 	h.expect("gone", "UnitFileState", "enabled") // systemd remembers its last answer
 	services := []string{
 		"runtime: {ensure: any, enable: true}", "linked: {ensure: any, enable: true}", "gone: {ensure: any, enable: true}",
-		"nick: {ensure: any, enable: true}",                                                       // an alias of behind
-		"also: {ensure: any, enable: true}",                                                       // s5: indirect for ever
-		"aliased: {ensure: any, enable: true}",                                                    // s5
-		"static: {ensure: any, enable: true}", "srv-generated.mount: {ensure: any, enable: true}", // s4
-		"script: {ensure: any, enable: true}", // s12: a SysV script
-		"self: {ensure: any, enable: true}",   // it asks for no link: disabled for ever
+		"nick: {ensure: any, enable: true}",                // an alias of behind
+		"also: {ensure: any, enable: true}",                // s5: indirect for ever
+		"aliased: {ensure: any, enable: true}",             // s5
+		"srv-generated.mount: {ensure: any, enable: true}", // s4
+		"script: {ensure: any, enable: true}",              // s12: a SysV script
+		"self: {ensure: any, enable: true}",                // it asks for no link: disabled for ever
 	}
 	out := h.converges(services...)
-	for _, warning := range []string{"static.service has no [Install] section", "srv-generated.mount is generated from other configuration"} {
-		if !strings.Contains(out, warning) {
-			h.t.Errorf("no warning %q:\n%s", warning, out)
-		}
+	if warning := "srv-generated.mount is generated from other configuration"; !strings.Contains(out, warning) {
+		h.t.Errorf("no warning %q:\n%s", warning, out)
+	}
+	if out, code := h.settle("apply", "static: {ensure: any, enable: true}"); code != 1 || !strings.Contains(out, "settle/unmet/service#static") {
+		h.t.Errorf("enabling a static unit exits %d:\n%s", code, out)
 	}
 	if strings.Contains(out, "installation config") || strings.Contains(out, "Executing") {
 		h.t.Errorf("the output is more than the changed links:\n%s", out)
