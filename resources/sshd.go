@@ -84,7 +84,6 @@ func watchSSHD(t model.Type, server service.SSHD, adviser sshdAdviser) model.Typ
 		}
 		file := b.Objects[at].Name
 		if b.Text("ensure") != "absent" {
-			b.Footprint.Review = func(ahead *model.Foresight) []string { return reviewSSHD(file, text, ahead) }
 			adviser.watch(b, file, text)
 		}
 		return spec
@@ -92,10 +91,10 @@ func watchSSHD(t model.Type, server service.SSHD, adviser sshdAdviser) model.Typ
 	return t
 }
 
-// reviewSSHD implements model.Footprint.Review for an sshd configuration file, or for the part of it in text.
+// reviewSSHD returns the overridden settings and the lost ports of an sshd configuration file, or of the part of it in text.
 func reviewSSHD(file string, text *string, ahead *model.Foresight) []string {
 	findings := sshd.FindOverrides(file, text, ahead)
-	if ahead != nil || !startsBySocket() {
+	if ahead.ChangesBelow("/etc") || !startsBySocket() { // a planned change may move sshd or its socket
 		return findings
 	}
 	if err := findLostPort(sshd.ListOwnPorts(file, text)); err != nil {

@@ -15,28 +15,31 @@ import (
 	"github.com/settle-cm/settle/resources/internal/passwd"
 )
 
-// sshdAdviser produces the notes for resources that configure sshd.
+// sshdAdviser produces the notes and unmet differences for resources that configure sshd.
 type sshdAdviser struct {
 	env      *kit.Env
 	accounts *passwd.Database
 }
 
-// watch sets b.Footprint.Advise for an sshd configuration file, or for the part of it in text.
+// watch sets b.Footprint.Review and Advise for an sshd configuration file, or for the part of it in text.
 func (a sshdAdviser) watch(b *model.Body, file string, text *string) {
 	d := sshd.Declaration{File: file, Text: text}
-	if !d.IsOfThisMachine() {
-		return
-	}
 	d.IsPlaced = text != nil && b.Text("insert_after") != ""
-	b.Footprint.Advise = func(ctx context.Context, ahead *model.Foresight) []string {
-		if ahead != nil {
+	b.Footprint.Review = func(ctx context.Context, ahead *model.Foresight) []string {
+		findings := reviewSSHD(file, text, ahead)
+		if !d.IsOfThisMachine() || ahead.ChangesBelow(sshd.Dir) { // sshd and systemd know only the present files
+			return findings
+		}
+		return slices.Concat(findings, d.FindIneffective(ctx, a.env), a.compareWithSocket(ctx, d.ListListenAddresses()))
+	}
+	if d.IsOfThisMachine() {
+		b.Footprint.Advise = func(ctx context.Context, ahead *model.Foresight) []string {
 			return guess.ForeseeClosedLogin(ctx, a.env, a.accounts, d, ahead)
 		}
-		return append(d.FindIneffective(ctx, a.env), a.compareWithSocket(ctx, d.ListListenAddresses())...)
 	}
 }
 
-// compareWithSocket returns a note for each declared address that ssh.socket does not listen on. `sshd -T` would still list
+// compareWithSocket returns a message for each declared address that ssh.socket does not listen on. `sshd -T` would still list
 // those addresses.
 func (a sshdAdviser) compareWithSocket(ctx context.Context, declared []netip.AddrPort) (notes []string) {
 	if len(declared) == 0 || !startsBySocket() {

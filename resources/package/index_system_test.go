@@ -181,7 +181,7 @@ gpgconf --kill all; echo "\n$fingerprint" >&3`)
 		fmt.Sprintf("lapsed: {url: %s/lapsed, suites: ./, key: %[1]s/lapsed/key, fingerprint: '%s'}", web.URL, out[len(out)-41:len(out)-1]),
 	}
 	h.fails("that source may have another version of lib", resources...)
-	h.exits(0, "its publisher has not extended it since 2020-12-31", "apply", "dpkg: {}\n  - repository:", resources[1])
+	h.exits(1, "its publisher has not extended it since 2020-12-31", "apply", "dpkg: {}\n  - repository:", resources[1])
 	h.Shell(h.t, "cd /share/www/lapsed; mv extended key")
 	h.exits(0, "the key has expired: apply downloads it again", "plan --out /root/plan.json", resources...)
 	h.exits(0, "2 changed", "apply --plan /root/plan.json", resources...)

@@ -72,31 +72,29 @@ func (h host) testSettings(t *testing.T) {
 			defer h.Shell(t, "cp /srv/stock /etc/ssh/sshd_config; rm -f /etc/ssh/sshd_config.d/*")
 			h.Shell(t, "cd /etc/ssh; "+c.before)
 			h.declare(t, "undo: never", c.resource)
-			apply := "settle apply --strict"
-			if c.name == "overridden" { // this finding is a warning
-				apply = "settle apply"
+			code := min(len(c.note), 1)
+			out := h.expect(t, "settle apply --strict; code=$?; /usr/sbin/sshd -t && exit $code", code, "1 changed", c.note, "!note:", "!warning:")
+			if got := strings.Count(out, "settle/unmet/"); got != code {
+				t.Errorf("%d unmet checks, want %d:\n%s", got, code, out)
 			}
-			out := h.expect(t, apply+" && /usr/sbin/sshd -t", 0, "1 changed", c.note)
-			if got, want := strings.Count(out, "note:")+strings.Count(out, "warning:"), min(len(c.note), 1); got != want {
-				t.Errorf("%d notes, want %d:\n%s", got, want, out)
-			}
-			h.expect(t, "settle apply", 0, "!sshd -T")
+			h.expect(t, "settle apply", code, c.note)
+			h.expect(t, "settle plan", code, c.note)
 		})
 	}
 }
 
 func (h host) testSocket(t *testing.T) {
 	h.Shell(t, "systemctl -q disable --now ssh.service; systemctl -q enable --now ssh.socket")
-	apply := func(address, text string) {
+	apply := func(address string, code int, text string) {
 		t.Helper()
 		h.declare(t, "", dropIn("a.conf", "ListenAddress "+address))
-		h.expect(t, "settle apply --strict", 0, text)
+		h.expect(t, "settle apply --strict", code, text)
 	}
-	apply("0.0.0.0", "!note:")
-	apply("127.0.0.1", "ListenAddress 127.0.0.1 has no effect")
+	apply("0.0.0.0", 0, "!note:")
+	apply("127.0.0.1", 1, "ListenAddress 127.0.0.1 has no effect")
 	h.Shell(t, `cd /etc/systemd/system; mkdir -p ssh.socket.d
 printf '[Socket]\nListenStream=\nListenStream=127.0.0.1:22\n' >ssh.socket.d/listen.conf; systemctl daemon-reload; systemctl restart ssh.socket`)
-	apply("127.0.0.1:22", "!note:")
+	apply("127.0.0.1:22", 0, "!note:")
 }
 
 func (h host) testClosedLogin(t *testing.T) {

@@ -82,7 +82,7 @@ func (r *resource) guardKeys(compare comparer) comparer {
 		r.keys.hasLooked.Store(c != nil)
 		r.keys.isRefused.Store(err != nil)
 		if c != nil && c.KeepsGate && !r.isOfUndo {
-			c.Warnings = append(c.Warnings, notRevoked+c.Keep)
+			c.Unmet = append(c.Unmet, notRevoked+c.Keep)
 		}
 		if c == nil || c.Keep != "" {
 			return c, err
@@ -217,6 +217,7 @@ func (r *resource) judgeKeys(ctx context.Context, ask model.Ask, c *kit.Change) 
 		return nil, verdict.Refusal
 	}
 	c.Notes, c.Warnings = append(c.Notes, verdict.Notes...), append(c.Warnings, verdict.Warnings...)
+	c.Unmet = append(c.Unmet, verdict.Unmet...)
 	if isDue {
 		r.markKeys(c, file, verdict.EndsLogin)
 	}

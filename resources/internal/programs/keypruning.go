@@ -103,7 +103,7 @@ func (r *resource) recoverKey(ctx context.Context, ask model.Ask, name string) (
 		return nil, err
 	case len(have[saysRefuse]) > 0:
 		kept := keepFor(r.join(have[saysRefuse]))
-		kept.KeepsGate, kept.Warnings = true, []string{notRevoked + kept.Keep}
+		kept.KeepsGate, kept.Unmet = true, []string{notRevoked + kept.Keep}
 		return kept, nil
 	case r.keys.file == "": // the account is gone
 		return &kit.Change{}, nil

@@ -130,11 +130,11 @@ func TestPruneKeys(t *testing.T) {
 			want: "suggested: [ | streamed: " + key1 + " laptop",
 		},
 		{name: "a secret key is gone", declared: "key: [KEY2 hunter22]", get: found, want: "calls: [get]"},
-		{name: "a refusal is a warning", get: "say @refuse=symlink @gate=", want: "Warnings: the key is not revoked"},
+		{name: "a refusal is unmet", get: "say @refuse=symlink @gate=", want: "Unmet: the key is not revoked"},
 		{
 			name:     "a refusal for a secret key",
 			declared: "key: [KEY1 hunter22]", get: "say @refuse=symlink",
-			want: "Warnings: the key is not revoked: symlink",
+			want: "Unmet: the key is not revoked: symlink",
 		},
 		{
 			name: "a file resource manages the file",

@@ -119,7 +119,7 @@ func (r *repository) checkExpiry(manager, keyring string) error {
 	return nil
 }
 
-// renew downloads an expired key again. On failure it keeps the old keyring and only warns, so that one vendor's lapse does
+// renew downloads an expired key again. On failure it keeps the old keyring and does not fail, so that one vendor's lapse does
 // not block all of the host's packages.
 func (r *repository) renew(ctx context.Context, s *state, effect *model.Effect) {
 	keyring, err := s.key.fetch(ctx, r.Download, r.sensitive)
@@ -128,7 +128,7 @@ func (r *repository) renew(ctx context.Context, s *state, effect *model.Effect) 
 	}
 	if err != nil {
 		effect.Reason = "its keyring stays"
-		effect.Warnings = append(effect.Warnings, "the key has expired, and was not renewed: "+err.Error())
+		effect.Unmet = append(effect.Unmet, "the key has expired, and was not renewed: "+err.Error())
 		return
 	}
 	s.keyring.wanted, effect.Reason = keyring, "the expired key was downloaded again"

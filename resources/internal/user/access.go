@@ -16,7 +16,7 @@ import (
 	"github.com/settle-cm/settle/resources/internal/sshkeys"
 )
 
-// warnOfAccess warns if sshd would not accept the declared keys, or would also accept undeclared keys.
+// warnOfAccess reports if sshd would not accept the declared keys, or would also accept undeclared keys.
 func (c *comparison) warnOfAccess(home string) {
 	if c.locked != nil && *c.locked { // a locked account should accept no key
 		return
@@ -36,10 +36,10 @@ func (c *comparison) warnOfAccess(home string) {
 	}
 	if slices.Contains(files, own) {
 		if fault := c.findFaultOfHome(home, server); fault != "" {
-			c.warn(fault)
+			c.addUnmet(fault)
 		}
 	} else if !server.Varies && !slices.ContainsFunc(files, c.containsKeys) {
-		c.warn(fmt.Sprintf("sshd does not read %s: its AuthorizedKeysFile is %s; declare the keys there with file", own, strings.Join(server.KeyFiles, " ")))
+		c.addUnmet(fmt.Sprintf("sshd does not read %s: its AuthorizedKeysFile is %s; declare the keys there with file", own, strings.Join(server.KeyFiles, " ")))
 	}
 	c.warnOfExpiry()
 }
@@ -83,7 +83,9 @@ func (c *comparison) findFaultOfHome(home string, server sshd.Settings) string {
 
 func (c *comparison) warn(text string) { c.Warnings = append(c.Warnings, text) }
 
-// warnOfOtherKeys warns about undeclared keys in another file that sshd reads. The file is kept, since it may contain a
+func (c *comparison) addUnmet(text string) { c.Unmet = append(c.Unmet, text) }
+
+// warnOfOtherKeys reports undeclared keys in another file that sshd reads. The file is kept, since it may contain a
 // hosting provider's key. A file outside the home is the admin's, and gets only a note.
 func (c *comparison) warnOfOtherKeys(file string, isInHome bool) {
 	found, err := c.env.Disk.Look(file)
@@ -102,7 +104,7 @@ func (c *comparison) warnOfOtherKeys(file string, isInHome bool) {
 	switch text := fmt.Sprintf("sshd also accepts the keys in %s (%s): add them to ssh_keys, or remove the file", file, others); {
 	case others == "":
 	case isInHome:
-		c.Warnings = append(c.Warnings, text)
+		c.addUnmet(text)
 	default:
 		c.Notes = append(c.Notes, text)
 	}
@@ -190,10 +192,10 @@ func (c *comparison) isTrustedGroup(name string) bool {
 	return err == nil && name == c.primaryGroup() && (g == nil || !c.isShared(g))
 }
 
-// warnOfExpiry warns if account or password expiry blocks ssh logins.
+// warnOfExpiry reports if account or password expiry blocks ssh logins.
 func (c *comparison) warnOfExpiry() {
 	if c.isExpired() && c.locked == nil {
-		c.Notes = append(c.Notes, "the account has expired, so no key opens it: set locked to true or false")
+		c.addUnmet("the account has expired, so no key opens it: set locked to true or false")
 	}
 	hasPassword := strings.Trim(cmp.Or(c.password, c.have.Password), "!*") != ""
 	if hasPassword || c.have.PasswordEnds() == 0 || c.wantsLock() || c.changes("password_max_days") { // warnOfAgeing covers a changed maximum age
@@ -201,7 +203,7 @@ func (c *comparison) warnOfExpiry() {
 	}
 	advice := "; set password_max_days: -1"
 	if int64(c.have.PasswordEnds()) < today() {
-		c.Warnings = append(c.Warnings, "the account has no password, and each login demands that it is changed"+advice)
+		c.addUnmet("the account has no password, and each login demands that it is changed" + advice)
 	} else {
 		c.Notes = append(c.Notes, "the account has no password, but is locked out when its password age runs out"+advice)
 	}

@@ -1,14 +1,19 @@
 package user_test
 
-import "testing"
+import (
+	"slices"
+	"strings"
+	"testing"
+)
 
 func withKey(name, more string) string {
 	return "- user: [{" + name + `: {ssh_keys: ["` + keyA + `"]` + more + "}}]\n"
 }
 
-// Keys that are reported as declared open the account, and no others do; otherwise settle warns.
+// Keys that are reported as declared open the account, and no others do; otherwise the user is unmet.
 func (m box) testAccess(t *testing.T) {
 	const warns, silent = "warning", "!warning"
+	unmet := []string{"also accepts", "does not read", "others may write", "belongs to daemon", "may not enter", "password_max_days"}
 	m.Shell(t, `sed -i 's/^PASS_MAX_DAYS.*/PASS_MAX_DAYS 90/' /etc/login.defs; useradd -m -K PASS_MAX_DAYS=-1 kim`)
 	for _, c := range []struct{ before, manifest, shows string }{
 		{"", withKey("kim", ""), silent},
@@ -55,7 +60,11 @@ func (m box) testAccess(t *testing.T) {
 		{"", withKey("aged", `, password: "`+hashOne+`"`), silent},
 	} {
 		m.Shell(t, c.before)
-		m.settle(t, "settle apply --no-state "+m.Write(t, "access.yaml", c.manifest), 0, c.shows)
+		code := 0
+		if slices.ContainsFunc(unmet, func(text string) bool { return strings.Contains(c.shows, text) }) {
+			code = 1
+		}
+		m.settle(t, "settle apply --no-state "+m.Write(t, "access.yaml", c.manifest), code, c.shows)
 	}
 	m.settle(t, "getent shadow sftp aged | cut -d: -f1,5 | xargs", 0, "sftp: aged:90")
 }
@@ -161,7 +170,7 @@ var treeSteps = []step{
 			is "$(stat -c %U:%G /srv/tree/own/c)" root:mail`,
 	},
 	{
-		name: "a hard link to a file outside", before: "cd /srv/tree; umount mount a/bound; chown -R tree .; touch /srv/secret; ln /srv/secret secret",
+		name: "a hard link to a file outside", code: 1, before: "cd /srv/tree; umount mount a/bound; chown -R tree .; touch /srv/secret; ln /srv/secret secret",
 		manifest: "- file: [{/srv/tree: {ensure: directory, owner: tree, recurse_owner: true}}]",
 		shows:    []string{"hard links) outside of the directory: /srv/tree/secret"}, after: `is "$(stat -c %U /srv/secret)" root`,
 	},

@@ -49,7 +49,7 @@ var properties = []model.Property{
 	{
 		Name: "ssh_keys", Kind: model.Texts, Default: "unchanged", Example: "[]",
 		Meaning: "exactly these lines are in .ssh/authorized_keys of the home; [] revokes all keys",
-		More:    "Each is the line of a .pub file, with options in front if you need them. A text of several lines is read as an authorized_keys file. The plan shows each key that comes or goes by its fingerprint. The directory gets mode 0700 and the file 0600, and both belong to the user. If one of them is a link, the resource fails. settle warns when sshd would ignore the keys, or accepts others from authorized_keys2.",
+		More:    "Each is the line of a .pub file, with options in front if you need them. A text of several lines is read as an authorized_keys file. The plan shows each key that comes or goes by its fingerprint. The directory gets mode 0700 and the file 0600, and both belong to the user. If one of them is a link, the resource fails. The user is unmet if sshd would ignore the keys, or accepts others from authorized_keys2.",
 	},
 	{
 		Name: "ssh_key_pair", Kind: model.Choice, Choices: []string{"ed25519", "ecdsa", "rsa"}, Example: "ed25519",

@@ -1,6 +1,7 @@
 package walk_test
 
 import (
+	"context"
 	"errors"
 	"testing"
 
@@ -167,17 +168,17 @@ func TestTheSecondLook(t *testing.T) {
 
 func TestTheEndOfATurn(t *testing.T) {
 	overridden := declared{id: "file#port", edit: func(r *model.Resource) {
-		r.Footprint.Review = func(*model.Foresight) []string { return []string{"a drop-in overrides it"} }
+		r.Footprint.Review = func(context.Context, *model.Foresight) []string { return []string{"a drop-in overrides it"} }
 	}}
 	warns := declared{id: "file#conf", isDue: true, effect: model.Effect{Warnings: []string{"an attribute is lost"}}}
 	reboot := declared{id: "exec#reboot", about: model.About{Reboots: true}}
 	check(t, []situation{{
 		name:     "a setting has no effect as the whole run leaves the machine",
-		declared: []declared{overridden}, says: []string{"file#port stable", "warning: a drop-in overrides it"},
+		declared: []declared{overridden}, says: []string{"file#port stable", "unmet: a drop-in overrides it"},
 	}, {
-		name:     "--strict fails that setting",
+		name:     "--strict does not fail the resource of that setting",
 		declared: []declared{overridden},
-		strict:   true, says: []string{"file#port failed: a drop-in overrides it (--strict)"},
+		strict:   true, says: []string{"file#port stable", "unmet: a drop-in overrides it"},
 	}, {
 		name:     "with --strict a change with a warning refreshes nothing",
 		declared: []declared{warns, {id: "exec#reload", subscribes: "file#conf"}}, strict: true,

@@ -332,6 +332,9 @@ func describeResults(results []model.Result) (text string) {
 		for _, note := range o.Notes {
 			text += fmt.Sprintf("%s note: %s\n", o.ID, note)
 		}
+		for _, unmet := range o.Unmet {
+			text += fmt.Sprintf("%s unmet: %s\n", o.ID, unmet)
+		}
 		for _, warning := range o.Warnings {
 			text += fmt.Sprintf("%s warning: %s\n", o.ID, warning)
 		}

@@ -141,8 +141,9 @@ func (w *Walk) Run(ctx context.Context, stop error) (results []model.Result, err
 		err = w.walkAgain(ctx)
 	}
 	if err == nil {
+		w.recheckUnmet(ctx)
 		w.recheckScripts(ctx)
-		w.review(opts.Outcomes)
+		w.review(ctx, opts.Outcomes)
 		w.advise(ctx, opts.Outcomes.Foresight())
 	}
 	return w.mergePurges(), cmp.Or(stop, err)

@@ -46,12 +46,16 @@ func (d Declaration) listGeneral(all Config) (general Config) {
 	return general
 }
 
-// FindIneffective returns notes about declared settings that sshd does not apply, except those that FindOverrides reports.
+// FindIneffective returns messages about declared settings that sshd does not apply, except those that FindOverrides reports.
+// It starts sshd only for a line that is in an unread file, below a Match line, or after another value in its own file.
 func (d Declaration) FindIneffective(ctx context.Context, env *kit.Env) (notes []string) {
 	all := ReadOwn()
 	general := slices.DeleteFunc(d.listGeneral(all), func(s Line) bool {
 		winner := findWinner(all, s)
-		return winner != "" && (winner != d.File || d.Text != nil)
+		if winner == "" {
+			return s.match == nil && isRead(all, s.file)
+		}
+		return winner != d.File || d.Text != nil
 	})
 	if len(general) == 0 {
 		return nil
@@ -78,10 +82,15 @@ func (d Declaration) FindIneffective(ctx context.Context, env *kit.Env) (notes [
 	return notes
 }
 
+// isRead reports whether the configuration includes a line of file.
+func isRead(all Config, file string) bool {
+	return slices.ContainsFunc(all, func(read Line) bool { return read.file == file })
+}
+
 // explainIneffective returns the likely reason why sshd ignores a line, and a fix. It is used only for the message.
 func explainIneffective(all Config, s Line) string {
 	switch {
-	case !slices.ContainsFunc(all, func(read Line) bool { return read.file == s.file }):
+	case !isRead(all, s.file):
 		return "no Include in " + ConfigFile + " matches this file; the usual one is Include " + ConfigFile + ".d/*.conf, in the first line"
 	case s.match != nil:
 		return "the text stands below Match " + strings.Join(s.match, " ") + "; move it above the first Match, or indent it if it is meant for that block"

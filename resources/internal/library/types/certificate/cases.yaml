@@ -43,7 +43,8 @@
   then:
     - do: |
         gpasswd -d keyholder daemon; runuser -u keyholder -- cat private/a.key && exit 1
-        settle plan | tr -s ' \n' ' ' | grep 'warning: .*the user keyholder cannot enter.*the group keyholder cannot enter'
+        settle plan | tr -s ' \n' ' ' >out; grep 'settle/unmet/.*the user keyholder cannot enter' out
+        grep 'warning: .*the group keyholder cannot enter' out
         usermod -aG daemon keyholder
       stable: true
       verify: runuser -u keyholder -- cat private/a.key >/dev/null; ! settle plan | grep -i ^warning

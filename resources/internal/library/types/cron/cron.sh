@@ -64,7 +64,7 @@ get() {
     return
   fi
   echo ensure=present
-  has_cron || echo '@warning=cron is not installed, so the job does not run: install the package cron (Debian) or cronie (Fedora)'
+  has_cron || echo '@unmet=cron is not installed, so the job does not run: install the package cron (Debian) or cronie (Fedora)'
   [ "$(stat -c %u:%a "$file")" = 0:600 ] || printf '@drift=%s has another owner or mode\n@lasting=it repairs the owner or mode\n' "$file"
   if render | cmp -s - "$file"; then
     printf '@same=%s\n' schedule user command environment

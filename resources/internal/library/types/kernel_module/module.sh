@@ -102,7 +102,7 @@ get_absent() {
   [ "$unload" = true ] || return 0
   ! is_built_in || printf '@refuse=%s is part of the kernel, and cannot be unloaded\n' "$module"
   for loader in $(list_loaders "$module"); do
-    [ "$loader" = "$list" ] || printf '@warning=%s loads %s at boot: remove that line\n' "$loader" "$module"
+    [ "$loader" = "$list" ] || printf '@unmet=%s loads %s at boot: remove that line\n' "$loader" "$module"
   done
 }
 

@@ -79,12 +79,12 @@ report_boot() {
     [ "$next_boot" = "$mode" ] && later='' || later='; the apply after that makes it enforcing'
     echo "@$kind=SELinux is off until a reboot, which labels all files and may take long$later"
     if [ $is_off = true ]; then
-      echo "@$kind=the kernel's command line has selinux=0, which keeps SELinux off: remove it, as with grubby --update-kernel ALL --remove-args selinux"
+      echo "@unmet=the kernel's command line has selinux=0, which keeps SELinux off: remove it, as with grubby --update-kernel ALL --remove-args selinux"
     elif [ "$boot" != disabled ] && ! grep -qw selinuxfs /proc/filesystems; then
       echo "@note=this kernel has not started SELinux: on Debian, its command line needs security=selinux"
     fi
   elif [ -n "$forced" ] && [ $forced != "$mode" ]; then
-    echo "@warning=the command line of this boot makes SELinux $forced whatever $config says: remove enforcing= from the boot loader's entry"
+    echo "@unmet=the command line of this boot makes SELinux $forced whatever $config says: remove enforcing= from the boot loader's entry"
   fi
 }
 

@@ -52,7 +52,7 @@
         printf 'Name: glibc\nVersion: 1\nRelease: 1\nSummary: t\nLicense: MIT\nBuildArch: noarch\n%%description\n%%files\n' >glibc.spec
         rpmbuild -bb --quiet --define "_rpmdir $PWD" glibc.spec; rpm -i noarch/glibc-*
         printf 'resources: [upgrade: [security: {provider: dnf}], exec: [touch rebooted: {when: output.upgrade.security.needs_reboot}]]' >last.yaml
-        settle apply --strict last.yaml >out; rm rebooted; grep 'a reboot is needed for glibc' out
+        settle apply --strict last.yaml >out && exit 1; rm rebooted; grep 'a reboot is needed for glibc' out
         grep 'no repository has advisories' out; grep 'last succeeded 3 days ago' out
         rpm -e glibc; rm /etc/yum.repos.d/gone.repo; rpm -U --oldpackage /srv/rpms/noarch/plain-1-1.*
       shows: [plain 1-1 -> 3-1]

@@ -65,12 +65,19 @@ report_index() {
   esac
   record=/var/cache/settle-$SETTLE_PROP_provider
   stamp=$record-updated event='last succeeded' limit=$((2 * ${SETTLE_PROP_update%?} * unit))
-  [ -e "$stamp" ] || stamp=$record-pending event='first failed' limit=0 # nobody knows how old the index is
+  [ -e "$stamp" ] || stamp=$record-pending event='first failed'
   [ -e "$stamp" ] || return 0
   age=$(($(date +%s) - $(stat -c %Y "$stamp")))
   echo "@metric=index_age_seconds=$age"
-  [ -e "$record-pending" ] && [ "$age" -ge "$limit" ] || return 0
-  echo "@alert=the update of the package index fails, and $event $(describe_age "$age") ago, so upgrades may be missing: $update shows the cause"
+  [ -e "$record-pending" ] || return 0
+  if [ "$age" -ge "$limit" ]; then
+    kind=unmet
+  elif [ "$stamp" = "$record-pending" ]; then
+    kind=alert # nobody knows how old the index is
+  else
+    return 0
+  fi
+  echo "@$kind=the update of the package index fails, and $event $(describe_age "$age") ago, so upgrades may be missing: $update shows the cause"
 }
 
 report_changes() {
