@@ -14,6 +14,8 @@ type Command struct {
 	Path            []string      // absolute directories to search for a bare Argv[0], in order
 	Stdin           []byte        // nil: the null device
 	InheritsStdin   bool          // if Stdin is nil, the process gets settle's standard input in place of the null device
+	SharesTerminal  bool          // the process gets settle's standard input, a terminal, and stays in settle's process group
+	Returns         []int         // with SharesTerminal: the exit codes that mean success, and so never Ctrl-C
 	KeepsStdinOpen  bool          // if Stdin is nil, the process gets a pipe without data that stays open while it runs
 	Timeout         time.Duration // from the start of the process; 0: no limit
 	Grace           time.Duration // between TERM and KILL
@@ -70,6 +72,8 @@ type CommandStart struct {
 
 	// MissesTerminal is set if the command calls `read` or `select` and gets an empty input, although settle has a terminal.
 	MissesTerminal bool
+	// SharesTerminal is as in Command. The output has to be shown, because it may contain a question.
+	SharesTerminal bool
 
 	// ConnectStdout sets Command.Stdout for this attempt. It is valid until Stage.CommandStarts returns, and may be nil.
 	ConnectStdout func(StdoutStream)

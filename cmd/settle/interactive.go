@@ -4,7 +4,6 @@ import (
 	"context"
 	"io"
 	"os"
-	"slices"
 	"syscall"
 
 	"github.com/settle-cm/settle/cmd/internal/redact"
@@ -64,7 +63,7 @@ func (l *lender) run(ctx context.Context, id string, cmd model.Command, returns 
 	cmd.Redact = chainRedactors(cmd.Redact, a.environSecrets.Stream)
 	var key *proc.Signalled
 	t := proc.Terminal{FindInterrupt: func(exit model.Exit) *proc.Signalled {
-		key = takeKeysBack(keys, showsCtrlC(exit, returns))
+		key = takeKeysBack(keys, proc.ShowsCtrlC(exit, returns))
 		return key
 	}}
 	t.Stdout, t.Stderr = l.chooseOutputs(id)
@@ -92,13 +91,6 @@ func takeKeysBack(keys *signals.Keys, assumesCtrlC bool) *proc.Signalled {
 	}
 	keys.Interrupt(by)
 	return by
-}
-
-// showsCtrlC reports whether a command has ended as after Ctrl-C. If a program has set the terminal to raw mode, the key sends
-// no signal, so only the exit status shows it.
-func showsCtrlC(exit model.Exit, returns []int) bool {
-	const code = 128 + int(syscall.SIGINT)
-	return exit.Signal == "SIGINT" || exit.Code == code && !slices.Contains(returns, code)
 }
 
 // chooseOutputs returns a file for each stream that is a terminal, and settle's own writer for each redirected stream. With

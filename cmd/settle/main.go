@@ -39,7 +39,7 @@ func main() {
 	if os.Getenv("GOGC") == "" {
 		debug.SetGCPercent(200) // a run is short: half the collections cost a few MB
 	}
-	os.Exit(runProgram(os.Args[1:], os.Stdin, os.Stdout, os.Stderr))
+	signals.ExitProcess(runProgram(os.Args[1:], os.Stdin, os.Stdout, os.Stderr))
 }
 
 // runProgram is the whole program without the process around it. It returns the exit code.
@@ -150,11 +150,11 @@ func (a *app) handleSignals(args []string, c command) {
 // exitBySignal ends the process with the exit code of a signal.
 func (a *app) exitBySignal(args []string, by os.Signal) {
 	endings := []exit.Ending{{Refused: &exit.Refusal{Code: exit.Failed, Err: &proc.Signalled{Signal: by.(syscall.Signal)}}}}
-	time.AfterFunc(unreadTime, func() { os.Exit(exit.Code(endings...)) })
+	time.AfterFunc(unreadTime, func() { signals.ExitProcess(exit.Code(endings...)) })
 	if !a.out.HasOutput() {
 		a.reportWithoutCommand(args, endings)
 	}
-	os.Exit(exit.Code(endings...))
+	signals.ExitProcess(exit.Code(endings...))
 }
 
 // allowExitAtStall lets a second signal end the process if c is blocked. Other commands are left out, because they may wait

@@ -82,6 +82,15 @@ func ignoredSignals() (set uint64) {
 	return set
 }
 
+// readIgnoredSignals is ignoredSignals for another process.
+func readIgnoredSignals(pid int) uint64 {
+	p, err := unix.SysctlKinfoProc("kern.proc.pid", pid)
+	if err != nil {
+		return 0
+	}
+	return uint64(p.Proc.P_sigignore)
+}
+
 // isNoexec reports whether the file system of a file is mounted noexec.
 func isNoexec(file string) bool {
 	var st unix.Statfs_t

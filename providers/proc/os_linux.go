@@ -110,14 +110,17 @@ func forkUmask(umask int, program string, argv []string, attr *syscall.ProcAttr)
 }
 
 // hasBlockedSignals reports whether settle was started with signals blocked.
-var hasBlockedSignals = sync.OnceValue(func() bool { return signalSet("SigBlk") != 0 })
+var hasBlockedSignals = sync.OnceValue(func() bool { return signalSet("thread-self", "SigBlk") != 0 })
 
 // ignoredSignals returns the signals that are ignored now.
-func ignoredSignals() uint64 { return signalSet("SigIgn") }
+func ignoredSignals() uint64 { return signalSet("thread-self", "SigIgn") }
+
+// readIgnoredSignals is ignoredSignals for another process.
+func readIgnoredSignals(pid int) uint64 { return signalSet(strconv.Itoa(pid), "SigIgn") }
 
 // signalSet reads one of the signal sets of the kernel; signal n is bit n-1.
-func signalSet(name string) uint64 {
-	status, _ := os.ReadFile("/proc/thread-self/status") // an unreadable file counts as an empty set
+func signalSet(process, name string) uint64 {
+	status, _ := os.ReadFile("/proc/" + process + "/status") // an unreadable file counts as an empty set
 	_, rest, _ := bytes.Cut(status, []byte("\n"+name+":\t"))
 	line, _, _ := bytes.Cut(rest, []byte("\n"))
 	set, _ := strconv.ParseUint(string(line), 16, 64)

@@ -58,18 +58,24 @@ func Run(ctx context.Context, c model.Command) (model.Exit, error) {
 		return model.Exit{}, &StartError{"cannot start another process: " + err.Error(), err}
 	}
 	defer wake.release()
+	terminal := shareTerminal(&c)
 	p, err := start(ctx, &c)
 	if err != nil {
+		terminal.close(false)
 		return model.Exit{}, err
 	}
-	p.c, p.wake = &c, wake
+	p.c, p.wake, p.terminal = &c, wake, terminal
 	p.cause = func() error { return context.Cause(ctx) }
 	p.out.open(&c, wake)
-	err = p.supervise()
+	err = p.supervise(ctx)
 	exit, lost := p.finish()
 	if err == nil {
 		err = lost
 	}
+	if err == nil && c.SharesTerminal && ShowsCtrlC(exit, c.Returns) {
+		err = raiseCtrlC(ctx)
+	}
+	terminal.close(err != nil || exit.Signal != "")
 	if err == nil && mayBeCancelled(exit) {
 		cancellationDeadline.Store(new(time.Now().Add(cancellationDelay)))
 		err = awaitCancellation(ctx)
@@ -83,7 +89,9 @@ type process struct {
 	wake  *waker
 	cause func() error // of the cancel, nil before it
 
-	pid      int // of the leader, and so of its group and session
+	terminal *sharedTerminal // nil unless Command.SharesTerminal is set
+
+	pid      int // of the leader, and so of its group and session, unless it shares the terminal
 	pidfd    int // readable when the leader has exited; -1 where there is no such thing
 	stdin    int // write end of its standard input, -1 when all is written
 	unsent   []byte
@@ -97,7 +105,7 @@ type process struct {
 }
 
 // supervise waits for the command to end. It returns why settle ended the command, if it did.
-func (p *process) supervise() error {
+func (p *process) supervise(ctx context.Context) error {
 	var deadline time.Time
 	if p.c.Timeout > 0 {
 		deadline = time.Now().Add(p.c.Timeout)
@@ -120,6 +128,8 @@ func (p *process) supervise() error {
 			p.exited = hasExited(p.pid)
 		}
 		switch {
+		case p.exited && p.terminal != nil && p.terminal.findKey() != 0:
+			return p.endAfterKey(ctx, p.terminal.findKey())
 		case p.exited: // by itself, even when the deadline has passed since
 			p.drainOutput(time.Now().Add(backgroundGrace))
 			return p.reply.limitError()
@@ -182,6 +192,7 @@ func (p *process) terminate(sig syscall.Signal) {
 		}
 		p.signalAll(sig)
 		p.signalAll(syscall.SIGCONT) // a stopped process handles no signal
+		p.endBackgroundJobs(sig, grace)
 		p.waitUntil(grace, p.hasEndedOrKilled)
 	}
 	if quiet, known := p.hasEnded(); !quiet || !known {
@@ -233,6 +244,10 @@ func (p *process) waitUntil(until time.Time, done func() bool) {
 // signalAll signals the group, and on Linux the descendants that left it. The
 // leader is reaped only afterwards, so the number of the group cannot be reused.
 func (p *process) signalAll(sig syscall.Signal) {
+	if p.terminal != nil {
+		p.terminal.signal(p.pid, sig)
+		return
+	}
 	_ = syscall.Kill(-p.pid, sig) // ended, or not ours to signal
 	signalEscaped(p.pid, p.c.ProcessTag, sig)
 }
@@ -242,6 +257,10 @@ func (p *process) signalAll(sig syscall.Signal) {
 func (p *process) hasEnded() (quiet, known bool) {
 	if !p.exited {
 		return false, true
+	}
+	if p.terminal != nil { // scan twice, as below
+		quiet = p.listRemaining() == nil
+		return quiet && p.listRemaining() == nil, true
 	}
 	alive, known := hasSurvivors(p.pid, p.c.ProcessTag)
 	if !alive { // scan twice: a process may have forked and died behind the scan

@@ -75,7 +75,7 @@ func (p *process) spawn(ctx context.Context, c *model.Command, program string) e
 	if err != nil {
 		return &StartError{"open " + os.DevNull + ": " + err.Error(), err}
 	}
-	if c.InheritsStdin {
+	if c.InheritsStdin || c.SharesTerminal {
 		read = syscall.Stdin
 	}
 	if c.Stdin != nil || c.KeepsStdinOpen {
@@ -106,6 +106,10 @@ func (p *process) spawn(ctx context.Context, c *model.Command, program string) e
 		}
 	}
 	sys := childAttributes(&p.pidfd)
+	if c.SharesTerminal {
+		sys.Setsid = false
+		defer passOnNohup()()
+	}
 	if u := c.User; u != nil && (int(u.UID) != os.Geteuid() || int(u.GID) != os.Getegid() || os.Geteuid() == 0) {
 		sys.Credential = &syscall.Credential{Uid: u.UID, Gid: u.GID, Groups: u.Groups}
 		for _, fd := range []int{p.stdin, write, stdout} {

@@ -3,6 +3,8 @@ package proc
 import (
 	"io"
 	"os"
+	"slices"
+	"syscall"
 
 	"github.com/settle-cm/settle/model"
 )
@@ -25,6 +27,13 @@ func HasTerminal() bool {
 		_ = tty.Close() // nothing was written
 	}
 	return err == nil
+}
+
+// ShowsCtrlC reports whether a command has ended as after Ctrl-C. If a program has set the terminal to raw mode, the key sends
+// no signal, so only the exit status shows it.
+func ShowsCtrlC(exit model.Exit, returns []int) bool {
+	const code = 128 + int(syscall.SIGINT)
+	return exit.Signal == "SIGINT" || exit.Code == code && !slices.Contains(returns, code)
 }
 
 func openTerminal() (*os.File, error) { return os.OpenFile("/dev/tty", os.O_RDWR, 0) }

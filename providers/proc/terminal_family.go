@@ -21,6 +21,10 @@ type family struct {
 	groups  map[int]bool     // the process groups that members have had
 }
 
+func newFamily(tag string) family {
+	return family{tag: tag, members: map[int]relative{}, groups: map[int]bool{}}
+}
+
 // list returns the pids of the command's running processes, or nil. leader is the command's own process, or 0 once it is reaped.
 func (f *family) list(leader int) []int {
 	all, members := listRelatives(f.tag), map[int]relative{}

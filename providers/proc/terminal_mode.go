@@ -31,10 +31,7 @@ func saveTerminalMode() terminalMode {
 }
 
 // readForeground returns the terminal's foreground process group, or 0.
-func (m terminalMode) readForeground() int {
-	group, _ := unix.IoctlGetInt(int(m.tty.Fd()), unix.TIOCGPGRP) // a closed terminal has none
-	return int(int32(group) | int32(int64(group)>>32))            // the system writes 32 bits; the byte order decides which half
-}
+func (m terminalMode) readForeground() int { return readForeground(int(m.tty.Fd())) }
 
 // restore sets the saved mode, unless settle is a background job by now. First it takes the foreground back from a killed
 // shell, which had given it to a group of its own. ended has the groups of the processes that settle has ended.

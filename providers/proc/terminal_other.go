@@ -20,3 +20,12 @@ func OwnGroup() int { return 0 }
 
 // IdentifyInputPipe returns "".
 func IdentifyInputPipe() string { return "" }
+
+// IsInForeground reports false.
+func IsInForeground() bool { return false }
+
+// IsOutputRaw reports false.
+func IsOutputRaw() bool { return false }
+
+// DieByInterrupt does nothing.
+func DieByInterrupt() {}

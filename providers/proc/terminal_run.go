@@ -38,7 +38,7 @@ func (t Terminal) Run(ctx context.Context, c model.Command) (model.Exit, error) 
 		return model.Exit{}, &StartError{"cannot start another process: " + err.Error(), err}
 	}
 	mode := saveTerminalMode()
-	j := &terminalJob{c: &c, wake: wake, family: family{tag: c.ProcessTag, members: map[int]relative{}, groups: map[int]bool{}}}
+	j := &terminalJob{c: &c, wake: wake, family: newFamily(c.ProcessTag)}
 	if err = j.start(ctx, outputs.files); err == nil {
 		err = j.supervise(ctx)
 	}
@@ -134,9 +134,14 @@ func (j *terminalJob) hasExited() bool {
 func (j *terminalJob) terminate(sig syscall.Signal) {
 	if j.c.Grace > 0 && !j.wake.killed.Load() {
 		j.signalAll(sig, syscall.SIGCONT) // a stopped process handles no signal
+		mayBeIgnored := sig != syscall.SIGTERM
 		for until := time.Now().Add(j.c.Grace); time.Now().Before(until) && !j.wake.killed.Load(); j.pause() {
 			if j.hasEnded() {
 				return
+			}
+			if mayBeIgnored && j.pid == 0 {
+				endIgnorers(j.family.list(0), sig)
+				mayBeIgnored = false
 			}
 		}
 	}

@@ -281,7 +281,8 @@ func TestAdviceForACommandThatNeedsTheTerminal(t *testing.T) {
 
 func TestRefusalNamesTheInteractiveLockHolder(t *testing.T) {
 	d := startDesk(t, `
-- shell: {command: 'until SETTLE_RUN_ID= settle apply 2>&1 | grep "a migration or deployment must not"; do sleep 0.02; done', interactive: true}`)
+- shell: {command: '(SETTLE_RUN_ID= sh second &); until test -e refused; do sleep 0.02; done', interactive: true}`,
+		"second", `until settle apply 2>&1 | grep "a migration or deployment must not"; do sleep 0.02; done; touch refused`)
 	d.runs("settle apply")
 	d.sees("if exec#shell is a server or a test, give it concurrent: true", "exit=0")
 }

@@ -110,7 +110,7 @@ func TestStatusAreaEndsWithAnInterrupt(t *testing.T) {
 	dir := t.TempDir()
 	writeFile(t, filepath.Join(dir, "settle.yaml"), "- exec: {name: x, provider: shell, command: \"trap 'sleep 0.1; exit 1' INT; while :; do sleep 0.01; done\"}\n")
 	x := startTerminal(t, 80, dir)
-	x.types("settle apply; echo exit $?")
+	x.types("trap : INT; settle apply; echo exit $?")
 	x.sees("0/1 exec#x")
 	x.do("send-keys", "C-c")
 	if last := x.sees("interrupted: waiting up to 10s for exec#x to end; press Ctrl-C again to kill it", "exit 130"); strings.Contains(last, "0/1") {

@@ -46,14 +46,14 @@ func TestNoteBeforeAPromptWithoutATerminal(t *testing.T) {
 - fed: {command: read -r name, stdin: "text\n"}
 - loop: {command: 'while read -r line; do :; done'}
 - typed: {command: 'true || read -r name', interactive: true}`)
-	d.runs("settle task -q ask")
+	d.runs("timeout 5m sh -c 'settle task -q ask' & wait $!") // a background job
 	screen := d.sees("exit=0")
 	if at := strings.Index(screen, note); at < 0 || at > strings.Index(screen, "asking") || strings.Count(screen, note) > 1 {
 		t.Errorf("want one note before the output:\n%s", screen)
 	}
 	d.runs("settle apply -q --only ask")
 	d.sees(note, "interactive: true", "or give the answer under stdin", "exit=0")
-	d.runs("settle task batch fed loop typed && echo x | settle task ask && CI=true settle task ask && settle plan")
+	d.runs("settle task batch fed typed && settle task loop </dev/null && settle apply --only loop && echo x | settle task ask && CI=true settle task ask && settle plan")
 	if screen := d.sees("exit=0"); strings.Contains(screen, "calls read") {
 		t.Errorf("want no note:\n%s", screen)
 	}

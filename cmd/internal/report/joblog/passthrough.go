@@ -36,7 +36,7 @@ type Passthrough struct {
 	InCI    bool            // the job log shows everything but the standard output of the named commands
 	Escaper *CommandEscaper // nil unless Stdout is the log of a CI job
 
-	Quiet       bool        // announce nothing, and show only the output of the named commands
+	Quiet       bool        // announce nothing, and show only the output of commands that are named or may ask
 	StripColors bool        // remove the colours from lines with a prefix
 	Secrets     *redact.Set // as in Recorder
 
@@ -80,7 +80,7 @@ func (u *usage) share(other *usage) {
 // instead.
 func (p *Passthrough) Start(id string, start model.CommandStart, mustFinish bool) func(chunk []byte, end bool) {
 	isNamed, showsAll := p.IsNamed(id), !p.Quiet && !p.InCI
-	isShown := start.Output != model.OutputNever && (isNamed || showsAll)
+	isShown := start.Output != model.OutputNever && (isNamed || showsAll || start.SharesTerminal)
 	a := &shownAttempt{id: id, number: 1}
 	a.comparison.isWithheld = !isShown && !p.IsRaw
 	a.console.isUsed, a.stdout.isUsed = isShown || showsAll, isNamed && !a.comparison.isWithheld

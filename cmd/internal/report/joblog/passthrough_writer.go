@@ -1,6 +1,7 @@
 package joblog
 
 import (
+	"bytes"
 	"io"
 
 	"github.com/settle-cm/settle/cmd/internal/report/escape"
@@ -133,9 +134,12 @@ func (p *Passthrough) newConsoleEmitter(to *terminal.Stream) emitter {
 	return func(text []byte, hasPrefix bool) {
 		if hasPrefix {
 			p.Console.WriteCommand(text) // Write would escape the annotations that CommandEscaper has left
-		} else {
-			p.Console.PrintRaw(to, text)
+			return
 		}
+		if p.Console.Terminal && proc.IsOutputRaw() { // sudo sets raw mode while its command reads an answer
+			text = bytes.ReplaceAll(text, []byte("\n"), []byte("\r\n"))
+		}
+		p.Console.PrintRaw(to, text)
 	}
 }
 

@@ -11,7 +11,7 @@ import (
 // do not inherit it, because they could consume the input before the named command starts.
 func (s *Turns) passStdin(act engine.Act) engine.Act {
 	if !s.call.PassesStdin {
-		return act
+		return s.offerTerminal(act)
 	}
 	return func(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {
 		o, rest := act(ctx, t)

@@ -1,0 +1,59 @@
+package task
+
+import (
+	"context"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/engine"
+	"github.com/settle-cm/settle/providers/proc"
+)
+
+// offerTerminal wraps act so that each command which runs alone can read settle's terminal. The commands of a role are written
+// to run unattended, and get none. Neither does a call in the background, because a read would stop it.
+func (s *Turns) offerTerminal(act engine.Act) engine.Act {
+	if !s.call.HasTerminal {
+		return act
+	}
+	var mayOverlap map[string]bool
+	if s.call.HasParallel || s.run.Project.Whole.Parallel > 1 {
+		mayOverlap = findUnordered(s.Manifest)
+	}
+	return func(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {
+		o, rest := act(ctx, t)
+		if rest == nil || mayOverlap[t.ID] || len(t.Resource.Instances) > 0 {
+			return o, rest
+		}
+		return o, func(ctx context.Context, stage model.Stage) model.Result {
+			stage.OffersTerminal = proc.IsInForeground()
+			return rest(ctx, stage)
+		}
+	}
+}
+
+// findUnordered returns the ids of the resources that the graph does not order against every other resource.
+//
+// All resources before a position in m.Order precede the resource there if each has a direct dependent no later than that
+// position. The same holds in reverse for the resources after the position.
+func findUnordered(m *model.Manifest) map[string]bool {
+	count := len(m.Order)
+	position, firstDependent, lastDependency := make([]int, len(m.Resources)), make([]int, count), make([]int, count)
+	for at, n := range m.Order {
+		position[n], firstDependent[at], lastDependency[at] = at, count, -1
+		for _, e := range m.Resources[n].Upstream {
+			on := position[e.On]
+			firstDependent[on], lastDependency[at] = min(firstDependent[on], at), max(lastDependency[at], on)
+		}
+	}
+	unordered := map[string]bool{}
+	for at, reach := 0, 0; at < count; at++ {
+		unordered[m.Resources[m.Order[at]].ID()] = reach > at
+		reach = max(reach, firstDependent[at])
+	}
+	for at, reach := count-1, count; at >= 0; at-- {
+		if reach < at {
+			unordered[m.Resources[m.Order[at]].ID()] = true
+		}
+		reach = min(reach, lastDependency[at])
+	}
+	return unordered
+}
