@@ -7,13 +7,14 @@ import (
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/shelltext"
+	"github.com/settle-cm/settle/providers/shell"
 	"github.com/settle-cm/settle/resources/exec/internal/scripts"
 )
 
 var argumentsProperty = model.Property{
 	Name: "arguments", Kind: model.Texts,
 	Meaning: `words that follow the command, or "$@" in a shell; settle task NAME -- WORDS replaces them`,
-	More: `Without this property, settle task refuses words for the command. Write [] to pass none by default. ` +
+	More: `A shell text with "$@" takes words without this property. For another command, write [] to pass none by default. ` +
 		`Each word stays one argument. Guards and dependencies do not get the words.
 
 Words after -- act like --force, and the next call without them runs the command again.
@@ -25,25 +26,45 @@ It excludes creates and an undo command, and cannot be a default.`,
 // allArguments is how a shell text uses the words.
 const allArguments = `"$@"`
 
-const passInVariable = "pass the value in a variable instead"
+const (
+	passInVariable = "pass the value in a variable instead"
+	usePlainWords  = "such words can contain only letters, digits and _ . , : / @ % + = -"
+)
 
 // decodeArguments appends the words of settle task, or else the words under `arguments`, to c.argv. It needs the decoded undo.
 func (c *command) decodeArguments(b *model.Body) {
-	b.Footprint.TakesArguments = declares(b, "arguments")
-	if !b.Has("arguments") || len(c.argv) == 0 {
+	isWaiting := slices.Contains(b.Unknown, "command") // a later load decides about the words
+	isImplied := c.hasShellText() && shell.UsesArguments(c.argv[len(c.argv)-1])
+	b.Footprint.TakesArguments = declares(b, "arguments") || isImplied || isWaiting
+	given := c.listGivenArguments()
+	hasWords := b.Has("arguments") || given != nil
+	if len(c.argv) == 0 || isWaiting || !hasWords && (!isImplied || !b.IsRecipe) {
 		return
 	}
-	if message, suggestion := c.findArgumentConflict(b); message != "" {
-		b.Refuse("arguments", message, suggestion)
-	}
-	if c.arguments = c.listGivenArguments(); c.arguments == nil {
+	if c.arguments = given; given == nil {
 		c.arguments = b.Texts("arguments")
+	}
+	property := "command"
+	if b.Has("arguments") {
+		property = "arguments"
+	}
+	if message, suggestion := c.findArgumentConflict(b); message != "" {
+		b.Refuse(property, message, suggestion)
+	} else if !b.Footprint.TakesArguments {
+		b.Refuse(property, "it takes no words after --", "write "+allArguments+" in its shell text, or give it arguments: []")
 	}
 	if c.shell && len(c.arguments) > 0 {
 		c.argv = append(c.argv, c.argv[0]) // $0
 	}
 	c.argv = append(c.argv, c.arguments...)
 }
+
+// hasShellText reports whether a shell runs the last of c.argv. A wrapper such as env may start that shell.
+func (c *command) hasShellText() bool {
+	return c.shell && len(c.argv) > 0 && slices.ContainsFunc(c.argv[:len(c.argv)-1], isShell)
+}
+
+func isShell(word string) bool { return scripts.IsShell(filepath.Base(word)) }
 
 // findArgumentConflict returns why the words could be lost or become code, or why a later run could mistake their result.
 func (c *command) findArgumentConflict(b *model.Body) (message, suggestion string) {
@@ -57,15 +78,21 @@ func (c *command) findArgumentConflict(b *model.Body) (message, suggestion strin
 	case endsWithShellText(c.argv):
 		return "the first word would become $0", "write provider: shell, and " + allArguments + " in the text"
 	}
-	if program := shelltext.NewReader(append(slices.Clone(c.argv), model.PlaceholderByte))(len(c.argv), ""); program != "" {
-		return program + " would run the words as code", passInVariable
+	return c.findReaderOfWords()
+}
+
+// findReaderOfWords is findArgumentConflict for a program such as ssh, which runs the words after c.argv as code.
+func (c *command) findReaderOfWords() (message, suggestion string) {
+	program := shelltext.NewReader(append(slices.Clone(c.argv), model.PlaceholderByte))(len(c.argv), "")
+	if program == "" || c.hasPlainArguments() {
+		return "", ""
 	}
-	return "", ""
+	return program + " would run the words as code", usePlainWords
 }
 
 // findShellConflict is findArgumentConflict for a shell command. It examines "$@" as if it were an inserted value.
 func (c *command) findShellConflict(b *model.Body) (message, suggestion string) {
-	if !scripts.IsShell(filepath.Base(c.argv[0])) {
+	if !c.hasShellText() {
 		return c.argv[0] + " might read the words as its own options", "put the text into a script, and start it with provider: posix"
 	}
 	text := c.argv[len(c.argv)-1]
@@ -74,10 +101,23 @@ func (c *command) findShellConflict(b *model.Body) (message, suggestion string) 
 		return "the text has no " + allArguments + ", so words could be lost",
 			"write " + allArguments + " where they belong, with the quotes"
 	}
-	if _, _, err := c.fill(b.Texts("shell"), strings.ReplaceAll(text, allArguments, model.PlaceholderByte), uses); err != nil {
-		return err.Error(), "write " + allArguments + " only among the arguments of a program"
+	if c.hasPlainArguments() {
+		return "", ""
 	}
-	return "", ""
+	declared := b.Texts("shell")
+	declared = declared[max(slices.IndexFunc(declared, isShell), 0):] // without a wrapper
+	if _, _, err := c.fill(declared, strings.ReplaceAll(text, allArguments, model.PlaceholderByte), uses); err != nil {
+		return err.Error(), usePlainWords
+	}
+	if isShell(c.argv[0]) {
+		return "", ""
+	}
+	return c.findReaderOfWords() // the wrapper gets the words first
+}
+
+// hasPlainArguments reports whether no word could become syntax of a shell.
+func (c *command) hasPlainArguments() bool {
+	return !slices.ContainsFunc(c.arguments, func(word string) bool { return !shelltext.IsPlain(word) })
 }
 
 // endsWithShellText reports whether argv has the form sh -c TEXT.

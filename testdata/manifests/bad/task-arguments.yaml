@@ -3,9 +3,9 @@ resources:
       - creates: {command: make, arguments: [], creates: out}
       - undo: {command: ./release, arguments: [], undo: ./release --previous}
       - ignored: {provider: shell, command: go test $@, arguments: []}
-      - evaluated: {provider: shell, command: eval "$@", arguments: []}
-      - remote-text: {provider: shell, command: ssh host "$@", arguments: []}
+      - evaluated: {provider: shell, command: eval "$@", arguments: [a b]}
+      - remote-text: {provider: shell, command: ssh host "$@", arguments: [a b]}
       - perl: {shell: [perl, -e], command: print "$@", arguments: []}
       - zero: {command: [sh, -c, 'echo "$@"'], arguments: []}
-      - remote: {command: ssh host ls, arguments: []}
+      - remote: {command: ssh host ls, arguments: [a b]}
       - group: {command: [], require: exec#zero, arguments: []}
