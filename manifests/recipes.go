@@ -1,8 +1,15 @@
 package manifests
 
 import (
+	"cmp"
 	"slices"
+	"strings"
 
+	"gopkg.in/yaml.v3"
+
+	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/manifests/internal/patterns"
+	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -34,4 +41,24 @@ func mayRollBack(m *model.Manifest) bool {
 	isOwn := func(c model.Check) bool { return c.Instance == "" }
 	declaresUndo := m.DeclaresUndo && m.Undo != model.UndoNever
 	return declaresUndo || slices.ContainsFunc(m.Checks, isOwn) || slices.ContainsFunc(m.Resources, hasUndo)
+}
+
+// HasResourceEntries reports whether any file of a manifest has an entry under `resources`.
+func HasResourceEntries(src Source) bool {
+	src.Inputs = Inputs{Include: src.Include, Follow: src.Follow}
+	return slices.ContainsFunc(gather(src, nil, entry.NewSink(src.Path)).all, func(f *file) bool {
+		entries := cmp.Or(parse.Lookup(f.Root, "resources"), f.Root)
+		return entries != nil && entries.Kind == yaml.SequenceNode && len(entries.Content) > 0
+	})
+}
+
+// MatchCommands returns the ids of the commands that a name with * selects, as it does under `steps`.
+func MatchCommands(m *model.Manifest, pattern string) (ids []string) {
+	ref := model.Ref{Type: "exec", Name: strings.TrimPrefix(pattern, "exec#")}
+	for n := range m.Resources {
+		if r := &m.Resources[n]; patterns.Matches(ref, r.Ref) {
+			ids = append(ids, r.ID())
+		}
+	}
+	return ids
 }

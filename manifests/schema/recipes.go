@@ -2,8 +2,6 @@ package schema
 
 import "github.com/settle-cm/settle/model"
 
-func init() { Keys = append(Keys, recipesKey) }
-
 var recipesKey = model.Property{
 	Name: "tasks", Kind: model.AnyValue, Meaning: "commands that settle task runs by name, and that an apply leaves alone",
 	More: `A map from names to tasks. Each task is an exec with provider: shell and on_request: true. ` +

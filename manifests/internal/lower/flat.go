@@ -39,6 +39,8 @@ func Flatten(in *entry.Entries) []model.Body {
 		for _, e := range r.Upstream {
 			property := "require"
 			switch id := in.IDs[e.On]; {
+			case r.Footprint.Steps != nil: // the items stay under `steps`
+				continue
 			case e.By > model.ByNotify && !wished[entry.Wish{From: n, Edge: e}]:
 				continue
 			case e.Refresh && r.Restarts[id]:
@@ -47,6 +49,9 @@ func Flatten(in *entry.Entries) []model.Body {
 				property = "subscribe"
 			}
 			body.Values[property] = model.Value{Shape: model.List, Items: append(body.Values[property].Items, model.Value{Text: in.IDs[e.On]})}
+		}
+		for _, id := range r.Precedes {
+			body.Values["before"] = model.Value{Shape: model.List, Items: append(body.Values["before"].Items, model.Value{Text: id})}
 		}
 		bodies = append(bodies, body)
 	}

@@ -1,7 +1,7 @@
 - exec:
     - down: {}
     - typo: {closes: exec#dwon}
-    - bare: {closes: down}
+    - bare: {closes: dow}
     - both: {closes: [exec#down, exec#typo]}
     - itself: {closes: exec#itself}
     - once: {closes: exec#down, creates: done}
