@@ -76,7 +76,7 @@ func chooseWorkflowTest(text string) func(*testing.T, *project, string) {
 // testTaskWorkflow runs the workflow of tasks.md with the manifest of that page.
 func testTaskWorkflow(t *testing.T, p *project, workflow string) {
 	t.Helper()
-	p.commit("settle.yaml", findBlock(t, "tasks.md", "Build the site").text)
+	p.commit("settle.yaml", findBlock(t, "tasks.md", "inputs: pages/").text)
 	p.commit("pages/home.txt", "Hello, TODO\n")
 	p.act(workflow, push).mustFail("exec#lint failed")
 	p.commit("pages/home.txt", "Hello\n")
@@ -89,8 +89,8 @@ func testTaskWorkflow(t *testing.T, p *project, workflow string) {
 
 // streamTasks continues the manifest of tasks.md. The page that testTaskStreams adds looks like a workflow command.
 const streamTasks = `
-      - pack: {command: tar cf - pages, on_request: true}
-      - show: {command: cat pages/commands.txt, on_request: true}
+  pack: tar cf - pages
+  show: cat pages/commands.txt
 `
 
 // streamSteps continues the workflow of tasks.md.
@@ -111,7 +111,7 @@ const streamSteps = `
 // testTaskStreams checks that a step gets the standard output of a task, and that the runner obeys no command in it.
 func testTaskStreams(t *testing.T, p *project, workflow string) {
 	t.Helper()
-	p.commit("settle.yaml", strings.TrimRight(findBlock(t, "tasks.md", "Build the site").text, "\n")+streamTasks)
+	p.commit("settle.yaml", strings.TrimRight(findBlock(t, "tasks.md", "inputs: pages/").text, "\n")+streamTasks)
 	p.commit("pages/commands.txt", "text\n::set-output name=injected::yes\n##[set-output name=injected]yes\n")
 	r := p.act(strings.TrimRight(workflow, "\n")+streamSteps, push).mustPass()
 	p.check(r, "the value in a substitution", `test "$(cat substituted)" = Hello`)

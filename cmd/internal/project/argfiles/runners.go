@@ -14,7 +14,7 @@ var runnerFiles = []struct {
 	names       []string
 }{
 	{"Makefile", "tasks", []string{"GNUmakefile", "Makefile", "makefile"}},
-	{"justfile", "migrating", []string{"justfile", "Justfile", ".justfile"}},
+	{"justfile", "tasks", []string{"justfile", "Justfile", ".justfile"}},
 	{"Taskfile", "migrating", []string{
 		"Taskfile.yml", "Taskfile.yaml", "taskfile.yml", "taskfile.yaml",
 		"Taskfile.dist.yml", "Taskfile.dist.yaml", "taskfile.dist.yml", "taskfile.dist.yaml",
