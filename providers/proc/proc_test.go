@@ -167,7 +167,7 @@ func TestExitIsNoticedWithoutPidfd(t *testing.T) {
 	}
 	p.c, p.wake, p.cause = &c, w, t.Context().Err
 	p.out.open(&c, w)
-	if err := p.supervise(); err != nil {
+	if err := p.supervise(t.Context()); err != nil {
 		t.Error(err)
 	}
 	if e, err := p.finish(); err != nil || e.Code != 6 {
