@@ -8,6 +8,9 @@ type Selection struct {
 	Only     []string `json:"only,omitempty"`      // references; everything upstream of them is selected too
 	Tags     []string `json:"tags,omitempty"`      // the same for every resource with one of these tags
 	SkipTags []string `json:"skip_tags,omitempty"` // resources with one of these tags are removed, even when Only or Tags selects them
+
+	// Reloads are the ids of the resources that settle task selects without their dependencies.
+	Reloads map[string]bool `json:"-"`
 }
 
 // SelectsAll reports whether the selection is that of all resources.
@@ -33,6 +36,9 @@ func (s Selection) Select(m *Manifest) *Manifest {
 	for i := range m.Resources {
 		r := &m.Resources[i]
 		selected[i] = selected[i] || r.IsCloser() && s.matches(r)
+		if len(s.Reloads) > 0 && s.Reloads[r.ID()] {
+			selected[i] = true
+		}
 		if haveCommon(r.Tags, s.SkipTags) || r.OnRequest && !requested[i] {
 			selected[i] = false
 		}

@@ -41,6 +41,9 @@ func (f *Facts) Reselect(last, before, whole *model.Manifest, s model.Selection,
 	if len(s.Only)+len(s.Tags) > 0 { // keep the selection: a fact's dependencies vanish once it is read
 		for i := range before.Resources {
 			id := before.Resources[i].ID()
+			if s.Reloads[id] { // in Only, it would select the other deployments that it subscribes to
+				continue
+			}
 			only = append(only, id)
 			only = append(only, tasks[id]...)
 		}

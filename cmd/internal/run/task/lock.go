@@ -108,7 +108,7 @@ func (s *Turns) HasTail() bool { return slices.ContainsFunc(s.members, s.IsInTai
 
 // BeginTail continues the last turn without the lock. It returns the results of the resources that are not in the tail.
 func (s *Turns) BeginTail() (done map[string]model.Result) {
-	s.use(model.Selection{Only: s.names}.Select(s.run.Project.Whole))
+	s.use(s.selectTurn())
 	s.beforeTail = map[string]model.Result{}
 	for _, o := range s.latest {
 		if !s.IsInTail(o.ID) {

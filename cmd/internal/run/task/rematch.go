@@ -36,6 +36,7 @@ func (s *Turns) expandAgain(ctx context.Context) error {
 		s.selectAlso(names)
 	}
 	s.call.turns = slices.Replace(turns, s.index, end, fresh...)
+	s.plan = reloadPlan{}
 	return findUnrunnable(p.Whole, fresh[0])
 }
 

@@ -18,6 +18,7 @@ type Turns struct {
 	Manifest *model.Manifest // the named commands and their dependencies
 	names    []string        // the ids of the named commands
 	members  []string        // see listMembers
+	reloads  map[string]bool // see model.Selection
 	index    int             // in Call.turns; -1 before the first
 
 	latest     []model.Result          // of the turn that has ended last
@@ -28,6 +29,7 @@ type Turns struct {
 	beforeTail map[string]model.Result // nil until the tail starts; then the results of the rest of its turn
 	lacksLock  atomic.Bool             // a call without the lock has stopped at a resource that needs it
 
+	plan      reloadPlan
 	call      *Call
 	run       *scope.Run
 	explain   func(line string)
@@ -65,7 +67,8 @@ func (s *Turns) Next(ctx context.Context) (done map[string]model.Result, hasStar
 			continue
 		}
 		s.names = s.call.turns[s.index].names
-		s.use(model.Selection{Only: s.names}.Select(s.run.Project.Whole))
+		s.reloads = map[string]bool{}
+		s.use(s.selectTurn())
 		return skipIfDisabled(s.Manifest, s.names[0]), true
 	}
 	return nil, false
@@ -82,11 +85,15 @@ func needsReload(p *scope.Project) bool {
 // these facts.
 func (s *Turns) Reselect(previous *model.Manifest) {
 	p := s.run.Project
-	s.use(p.Facts.Reselect(previous, s.Manifest, p.Whole, model.Selection{Only: s.names}, nil))
+	s.use(p.Facts.Reselect(previous, s.Manifest, p.Whole, model.Selection{Only: s.names, Reloads: s.reloads}, nil))
+	if s.addReloads(s.Manifest) { // a fact has decided which deployments or reloads exist
+		s.use(p.Facts.Reselect(p.Whole, s.Manifest, p.Whole, model.Selection{Only: s.names, Reloads: s.reloads}, nil))
+	}
 }
 
 // use makes m the resources of the turn.
 func (s *Turns) use(m *model.Manifest) {
+	orderReloads(m, s.reloads)
 	s.Manifest, s.members = m, listMembers(m, s.names)
 	s.call.addNamed(s.members)
 	s.call.addUndoCommands(m)

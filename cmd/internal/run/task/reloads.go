@@ -1,0 +1,230 @@
+package task
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// A deployment is a command whose `undo` is a command. Its reload is a `refreshonly` command with `undo: again` that
+// subscribes to it, or to another of its reloads. A call that selects a deployment also selects its reloads, or a health
+// check would test the previous release. A reload selects nothing else, because it may serve several deployments.
+
+// reloadPlan has the reloads of a call in one load of the manifest.
+type reloadPlan struct {
+	whole   *model.Manifest
+	reloads []reload // dependencies first
+}
+
+// reload is a reload of a selected deployment.
+type reload struct {
+	id       string
+	earliest int      // the first turn that may run it
+	upstream []string // the ids of its direct dependencies
+	openers  []string // the ids of the openers of the pairs that it is inside
+}
+
+// turnRange has the first and the last turn that select a resource.
+type turnRange struct{ first, last int }
+
+// ListReloads returns model.Selection.Reloads for the whole call. Call ExpandSteps first.
+func (c *Call) ListReloads(whole *model.Manifest) map[string]bool {
+	ids := map[string]bool{}
+	for _, r := range c.planReloads(whole).reloads {
+		ids[r.id] = true
+	}
+	return ids
+}
+
+func isReload(r model.Resource) bool {
+	isEnabled := r.Off == "" && r.Pair == nil
+	return isEnabled && r.Footprint.IsRefreshOnly && r.Footprint.RunsAgain
+}
+
+// planReloads finds the reloads of the call. A reload waits for the last name that selects it, and until each of its
+// selected dependencies has had a turn. If it requires an unselected resource, it stays owed.
+func (c *Call) planReloads(whole *model.Manifest) reloadPlan {
+	plan := reloadPlan{whole: whole}
+	if !slices.ContainsFunc(whole.Resources, isReload) {
+		return plan
+	}
+	turns, openers, isPlanned := c.mapTurns(whole), mapOpeners(whole), map[int]bool{}
+	follows := func(e model.Edge) bool {
+		_, isSelected := turns[e.On]
+		isDeployment := whole.Resources[e.On].HasUndoCommand() || isPlanned[e.On]
+		return e.Refresh && isSelected && isDeployment
+	}
+	isMissing := func(e model.Edge) bool {
+		_, isSelected := turns[e.On]
+		return !isSelected && !e.Refresh && !whole.Resources[e.On].IsDisabled()
+	}
+	for _, n := range whole.Order {
+		r := &whole.Resources[n]
+		if !isReload(*r) || !slices.ContainsFunc(r.Upstream, follows) || slices.ContainsFunc(r.Upstream, isMissing) {
+			continue
+		}
+		planned := reload{id: r.ID(), earliest: turns[n].last, openers: openers[r.ID()]}
+		for _, e := range r.Upstream {
+			planned.earliest = max(planned.earliest, turns[e.On].first)
+			planned.upstream = append(planned.upstream, whole.Resources[e.On].ID())
+		}
+		turns[n], isPlanned[n] = turnRange{planned.earliest, planned.earliest}, true
+		plan.reloads = append(plan.reloads, planned)
+	}
+	return plan
+}
+
+// mapTurns returns the turns of each resource that the names select, by its index in whole. It selects only once, because
+// a call may have thousands of names.
+func (c *Call) mapTurns(whole *model.Manifest) map[int]turnRange {
+	named := map[string][]int{}
+	for i, t := range c.turns {
+		for _, id := range t.names {
+			named[id] = append(named[id], i)
+		}
+	}
+	turns, selected := map[int]turnRange{}, model.Selection{Only: listNames(c.turns)}.Select(whole).ListIDs()
+	widen := func(n int, by turnRange) {
+		if known, isKnown := turns[n]; isKnown {
+			by = turnRange{min(known.first, by.first), max(known.last, by.last)}
+		}
+		if selected[whole.Resources[n].ID()] {
+			turns[n] = by
+		}
+	}
+	for _, n := range slices.Backward(whole.Order) {
+		r := &whole.Resources[n]
+		if at := named[r.ID()]; at != nil {
+			widen(n, turnRange{at[0], at[len(at)-1]})
+		}
+		if own, isSelected := turns[n]; isSelected && !r.IsCloser() {
+			for _, e := range r.Upstream {
+				widen(e.On, own)
+			}
+		}
+	}
+	return turns
+}
+
+// mapOpeners returns the ids of the openers by the id of each resource inside their pairs.
+func mapOpeners(whole *model.Manifest) map[string][]string {
+	openers := map[string][]string{}
+	for n := range whole.Resources {
+		if r := &whole.Resources[n]; r.IsOpener() {
+			for _, id := range r.Pair.Inside {
+				openers[id] = append(openers[id], r.ID())
+			}
+		}
+	}
+	return openers
+}
+
+// selectTurn returns the resources of the current turn: its names, their dependencies, and the reloads.
+func (s *Turns) selectTurn() *model.Manifest {
+	selectNames := func() *model.Manifest {
+		return model.Selection{Only: s.names, Reloads: s.reloads}.Select(s.run.Project.Whole)
+	}
+	m := selectNames()
+	if s.addReloads(m) {
+		return selectNames()
+	}
+	return m
+}
+
+// addReloads adds the reloads that depend on a resource of m to the current turn, and reports whether there are any.
+func (s *Turns) addReloads(m *model.Manifest) (hasAdded bool) {
+	if s.plan.whole != s.run.Project.Whole {
+		s.plan = s.call.planReloads(s.run.Project.Whole)
+		s.selectPlanned()
+	}
+	if len(s.plan.reloads) == 0 {
+		return false
+	}
+	selected := m.ListIDs()
+	has := func(id string) bool { return selected[id] }
+	lacks := func(id string) bool { return !selected[id] }
+	for _, r := range s.plan.reloads {
+		isDue := r.earliest <= s.index && slices.ContainsFunc(r.upstream, has)
+		if isDue && lacks(r.id) && !slices.ContainsFunc(r.openers, lacks) {
+			selected[r.id], s.reloads[r.id], hasAdded = true, true, true
+		}
+	}
+	return hasAdded
+}
+
+// selectPlanned adds the reloads to the selection of the run that only a later load of the manifest has.
+func (s *Turns) selectPlanned() {
+	all := map[string]bool{}
+	maps.Copy(all, s.run.Selection.Reloads)
+	for _, r := range s.plan.reloads {
+		all[r.id] = true
+	}
+	if len(all) > len(s.run.Selection.Reloads) {
+		s.run.Selection.Reloads = all
+		s.selectAlso(nil)
+	}
+}
+
+// orderReloads makes each entry under `tasks` wait for the reloads of the deployments that it requires. Otherwise a smoke test
+// could precede the reload, or the reload could start its deployment before an earlier item of `require`.
+func orderReloads(m *model.Manifest, reloads map[string]bool) {
+	if len(reloads) == 0 || !slices.ContainsFunc(m.Resources, func(r model.Resource) bool { return r.Footprint.IsRecipe }) {
+		return
+	}
+	for _, n := range slices.Clone(m.Order) {
+		if reloads[m.Resources[n].ID()] {
+			awaitReload(m, n)
+			sortAgain(m)
+		}
+	}
+}
+
+// awaitReload adds the reload with this index to the dependencies of each entry under `tasks` that already has all the reload's
+// dependencies. It follows the last item that leads to one of them.
+func awaitReload(m *model.Manifest, reload int) {
+	needed := m.Resources[reload].Upstream
+	count, leadsToAny := make([]int, len(m.Resources)), make([]bool, len(m.Resources))
+	for _, dependency := range needed {
+		leads := make([]bool, len(m.Resources))
+		leads[dependency.On], leadsToAny[dependency.On] = true, true
+		for _, n := range m.Order {
+			if slices.ContainsFunc(m.Resources[n].Upstream, func(e model.Edge) bool { return leads[e.On] }) {
+				leads[n], leadsToAny[n] = true, true
+				count[n]++
+			}
+		}
+	}
+	for n := range m.Resources {
+		r := &m.Resources[n]
+		if !r.Footprint.IsRecipe || count[n] < len(needed) {
+			continue
+		}
+		for at, e := range slices.Backward(r.Upstream) {
+			if leadsToAny[e.On] {
+				r.Upstream = slices.Insert(r.Upstream, at+1, model.Edge{On: reload, By: model.ByBefore})
+				break
+			}
+		}
+	}
+}
+
+// sortAgain moves dependencies forward in m.Order after edges were added.
+func sortAgain(m *model.Manifest) {
+	order, isSeen := make([]int, 0, len(m.Order)), make([]bool, len(m.Resources))
+	var add func(n int)
+	add = func(n int) {
+		if isSeen[n] {
+			return
+		}
+		isSeen[n] = true
+		for _, e := range m.Resources[n].Upstream {
+			add(e.On)
+		}
+		order = append(order, n)
+	}
+	for _, n := range m.Order {
+		add(n)
+	}
+	m.Order = order
+}
