@@ -15,10 +15,13 @@ import (
 
 // taskProject is a script that writes a project with a refresh, a cleanup and a deployment with a check. After its effect,
 // a command fails if the file ../fail-NAME exists, and kills settle if ../kill-NAME exists. $BUILD is the value of
-// `on_request` for the deployment. The command commit calls settle task inside the pair.
-const taskProject = `git init -q; echo 0 | tee conf >schema; echo good-0 | tee app >../live; : >../log
+// `on_request` for the deployment. The task commit calls settle task inside the pair. The task gate keeps the lock until a
+// second call waits for it or has ended.
+const taskProject = `git init -q; echo 0 | tee conf >schema; echo good-0 | tee app ../served >../live; : >../log
 echo 'if [ -e ../kill-$name ]; then kill -9 $PPID $$; fi; test ! -e ../fail-$name' >end
 echo 'settle task test:unit; settle task --force deploy; test $? = 75 || touch ../nested' >hook
+serve='- serve: {command: cp ../live ../served, subscribe: deploy, refreshonly: true, undo: again}'
+if $BUILD; then serve=; ln -sf live ../served; fi # an ordinary command cannot subscribe to a command on request
 cat >settle.yaml <<END
 defaults:
   exec: {provider: shell}
@@ -37,17 +40,26 @@ resources:
           undo: sed 's/^/undo /' ../live >>../log; cp ../previous ../live
           inputs: app
           on_request: $BUILD
+      $serve
       - all: {command: [], require: [exec#lint, exec#reload, exec#migrate]}
-      - test:unit: {command: name=unit; . ./end, concurrent: true, on_request: true}
-      - test:live: {command: name=live; . ./end, concurrent: true, on_request: true, require: exec#config}
-      - commit: {command: sh hook || true; name=commit; . ./end, undo: skip, on_request: true, require: exec#down}
-      - ship: {steps: [config, reload, migrate, deploy, "test:*"]}
+tasks:
+  test:unit: name=unit; . ./end
+  test:live: {command: name=live; . ./end, concurrent: true, require: config}
+  commit: {command: sh hook || true; name=commit; . ./end, undo: skip, require: down}
+  ship: [config, reload, migrate, deploy, "test:*"]
+  release: {require: [lint, deploy]}
+  gate:
+    command: touch ../entered; until grep -q waiting ../out || test -e ../ended; do sleep 0.02; done
+    concurrent: false
+    undo: skip
+    timeout: 2m
 END
 git add -A; ` + commitAll
 
 // TestTasksLoseNothing mixes settle task and settle apply with edits, failures and kills. A refresh or a cleanup must be
 // done or owed after each call. A release that breaks a working site must be rolled back by the next run that checks it, and
-// must not be deployed again. The calls include steps, concurrent commands and nested calls, and a nested call must never deploy.
+// must not be deployed again. The calls include steps, concurrent commands, nested calls and calls that wait for the lock.
+// A nested call must never deploy, and a task that succeeds must have reloaded what it has deployed.
 func TestTasksLoseNothing(t *testing.T) {
 	if _, err := exec.LookPath("git"); err != nil {
 		t.Skip(err)
@@ -65,7 +77,7 @@ func TestTasksLoseNothing(t *testing.T) {
 				h.callWithFault()
 			}
 			h.mustRun("echo good-last >app; " + commitAll + "; settle task all deploy; settle apply")
-			h.mustRun("cmp conf ../loaded; cmp app ../live; test ! -e ../maintenance; test ! -e ../unprotected; test ! -e ../nested")
+			h.mustRun("cmp conf ../loaded; cmp app ../live; cmp app ../served; test ! -e ../maintenance; test ! -e ../unprotected; test ! -e ../nested")
 		})
 	}
 }
@@ -77,17 +89,38 @@ func (h *buildHistory) editTaskProject(n int) {
 	h.mustRun(strings.ReplaceAll(edit, "N", fmt.Sprint(n)) + "; " + commitAll)
 }
 
-// callWithFault runs a random call in which a random command may fail or kill settle, and checks the result.
+// chooseNames returns up to three random names for settle task.
+func (h *buildHistory) chooseNames() (names string) {
+	for n := h.random.IntN(3); n >= 0; n-- {
+		names += " " + h.choose("lint", "config", "reload", "migrate", "deploy", "release", "all", "ship", "ship", "test:live", "commit")
+	}
+	return names
+}
+
+// oneCall runs settle with $call. twoCalls does so while an earlier call, with the names $first, has the lock.
+const (
+	oneCall = `cp ../live ../before; code=0; settle $call >../out 2>&1 || code=$?; cat ../out
+		case $code in 0) cmp -s ../before ../live || cmp ../live ../served ;; 1 | 137) ;; *) exit 1 ;; esac`
+	twoCalls = `rm -f ../entered ../ended; : >../out
+		settle task gate $first >../first 2>&1 & first=$!
+		until test -e ../entered || ! kill -0 $first; do sleep 0.02; done
+		code=0; settle $call >../out 2>&1 || code=$?; touch ../ended
+		earlier=0; wait $first || earlier=$?; cat ../first ../out
+		for code in $earlier $code; do case $code in 0 | 1 | 137) ;; *) exit 1 ;; esac; done`
+)
+
+// callWithFault runs one or two random calls in which a random command may fail or kill settle, and checks the result.
 func (h *buildHistory) callWithFault() {
-	call := h.choose("apply", "task", "task", "task")
-	for n := h.random.IntN(3); call != "apply" && n >= 0; n-- {
-		call += " " + h.choose("lint", "config", "reload", "migrate", "deploy", "deploy", "all", "ship", "ship", "test:live", "commit")
+	call, script := "apply", oneCall
+	if h.random.IntN(4) > 0 {
+		call, script = "task"+h.chooseNames(), h.choose(oneCall, oneCall, twoCalls)
 	}
 	fault := h.choose("none", "fail", "kill") + "-" + h.choose("lint", "config", "reload", "down", "migrate", "up", "deploy", "unit", "live", "commit")
-	h.mustRun(fmt.Sprintf("touch ../%[1]s; settle %[2]s >../out 2>&1 || test $? = 1 -o $? = 137; rm ../%[1]s; cat ../out", fault, call))
+	h.mustRun(fmt.Sprintf("touch ../%[1]s; call='%s'; first='%s'; %s; rm ../%[1]s", fault, call, h.chooseNames(), script))
 	h.mustRun("! grep -q '1 check failed' ../out || grep -q good ../live")
 	h.mustRun(`settle owed >../owed
 		cmp -s ../config ../loaded || grep -q exec#reload ../owed
+		cmp -s ../live ../served || grep -q exec#serve ../owed
 		test ! -e ../maintenance || grep -q exec#up ../owed
 		awk '$1 == "undo" && $2 ~ /bad/ { undone[$2] } $1 == "deploy" && $2 in undone { print; exit 1 }' ../log`)
 }
