@@ -24,7 +24,7 @@ func (m *Memory) Adopt(former Memory) (records []Record) {
 	}
 	var owed []Record
 	for _, o := range former.Owed {
-		owed = append(owed, Record{Kind: RecordOwed, Run: o.Since, ID: o.ID, By: o.By})
+		owed = append(owed, Record{Kind: RecordOwed, Run: o.Since, ID: o.ID, By: o.By, ValueSum: o.ValueSum})
 	}
 	m.Owe(owed)
 	return append(records, owed...)

@@ -125,7 +125,7 @@ func slowDebts(facts []Record) []OwedRefresh {
 		}
 		for _, subscriber := range by.Subscribers {
 			if !slices.ContainsFunc(facts[min(i, len(facts)):], func(f Record) bool { return pays(subscriber, f) }) {
-				debts = append(debts, OwedRefresh{subscriber, by.ID, by.Run, false, false})
+				debts = append(debts, OwedRefresh{subscriber, by.ID, by.Run, false, false, ""})
 			}
 		}
 	}

@@ -204,7 +204,8 @@ func (j *Journal) start(s Store) error {
 		return s.explain("read state", j.lock.Name(), err)
 	}
 	j.pending = j.missingRecords(readHolder(text))
-	if err := j.self.writeTo(j.lock); err != nil {
+	err = j.self.writeTo(j.lock)
+	if mayFreeSpace := j.self.IsTask && IsDiskFull(err); err != nil && !mayFreeSpace { // the lock holds without the name
 		return s.explain("save state", j.lock.Name(), err)
 	}
 	if j.self.Run != "" {

@@ -37,6 +37,8 @@ func (s *scanner) readField(key string, record *model.Record) (ok bool) {
 	switch key {
 	case "subscribers":
 		record.Subscribers, ok = s.readStrings()
+	case "value_sums":
+		record.ValueSums, ok = s.readStrings()
 	case "absent":
 		record.Absent, ok = s.readStrings()
 	case "process":

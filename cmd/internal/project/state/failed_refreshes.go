@@ -89,7 +89,7 @@ func moveFailedRefreshes(whole *model.Manifest, memory *model.Memory) []model.Re
 		if declared[o.ID] || !memory.FailedRefreshes.Commands[o.ID] || successors[o.By] == "" {
 			continue
 		}
-		moved = append(moved, model.Record{Kind: model.RecordOwed, ID: successors[o.By], By: o.By, Run: o.Since, IsAssumed: o.IsAssumed})
+		moved = append(moved, model.Record{Kind: model.RecordOwed, ID: successors[o.By], By: o.By, Run: o.Since, IsAssumed: o.IsAssumed, ValueSum: o.ValueSum})
 		if !isMoved[o.ID] {
 			isMoved[o.ID] = true
 			settled = append(settled, model.Record{Kind: model.RecordSettled, ID: o.ID})
@@ -100,7 +100,7 @@ func moveFailedRefreshes(whole *model.Manifest, memory *model.Memory) []model.Re
 	}
 	for _, o := range memory.Owed {
 		if isMoved[o.ID] && declared[o.By] && successors[o.By] == "" {
-			kept = append(kept, model.Record{Kind: model.RecordOwed, ID: o.ID, By: o.By, Run: o.Since, IsAssumed: o.IsAssumed})
+			kept = append(kept, model.Record{Kind: model.RecordOwed, ID: o.ID, By: o.By, Run: o.Since, IsAssumed: o.IsAssumed, ValueSum: o.ValueSum})
 		}
 	}
 	memory.Owed = slices.DeleteFunc(slices.Clone(memory.Owed), func(o model.OwedRefresh) bool { return isMoved[o.ID] })

@@ -111,7 +111,7 @@ func copyUnfinished(memory *model.Memory, from, to string) []model.Record {
 	}
 	for _, owed := range memory.Owed {
 		if owed.ID == from {
-			records = append(records, model.Record{Kind: model.RecordOwed, ID: to, By: owed.By, Run: owed.Since, IsAssumed: owed.IsAssumed})
+			records = append(records, model.Record{Kind: model.RecordOwed, ID: to, By: owed.By, Run: owed.Since, IsAssumed: owed.IsAssumed, ValueSum: owed.ValueSum})
 		}
 	}
 	return records

@@ -27,6 +27,8 @@ import (
 type Run struct {
 	HasApplied atomic.Bool // a resource has begun its change, so files may differ from the loaded manifest
 
+	fullDisk atomic.Pointer[error] // the first failed write that has not stopped the run; see full_disk.go
+
 	Project  *Project // its manifest and types are reloaded between passes
 	World    resources.World
 	Progress Progress

@@ -3,6 +3,7 @@ package scope
 import (
 	"os"
 	"slices"
+	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/redact"
 	"github.com/settle-cm/settle/manifests"
@@ -36,4 +37,22 @@ func listGiven(in *manifests.Inputs) (pairs []string) {
 // `settle undo` or `settle check` may lack these variables, so it cannot guess the values again.
 func (p *Project) ListTokens() []string {
 	return slices.Concat(redact.ListEnvironSecrets(os.Environ()), ListGivenTokens(&p.Source.Inputs), p.listCheckTokens())
+}
+
+// ListGiven returns the values of SETTLE_VAR_NAME, --var and --var-file as NAME=VALUE, sorted. It also has the name of each
+// such file, which stands for its nested and encrypted values.
+func (p *Project) ListGiven() []string {
+	given := listGiven(&p.Source.Inputs)
+	for _, variable := range p.Source.Environ {
+		if pair, isGiven := strings.CutPrefix(variable, "SETTLE_VAR_"); isGiven {
+			given = append(given, pair)
+		}
+	}
+	for _, file := range p.Source.VarFiles {
+		if !file.Shared {
+			given = append(given, file.Path)
+		}
+	}
+	slices.Sort(given)
+	return given
 }
