@@ -26,6 +26,7 @@ var TypeKeys = []model.Property{
 	{Name: "checks", Kind: model.AnyValue},
 	{Name: "parallel_checks", Kind: model.Bool},
 	{Name: "alerts", Kind: model.AnyValue},
+	{Name: "data", Kind: model.AnyMap},
 	{Name: "defaults", Kind: model.Settings},
 	{Name: "resources", Kind: model.Entries},
 	{Name: "after", Kind: model.Lines},

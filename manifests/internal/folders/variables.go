@@ -80,6 +80,7 @@ func (r reader) declare() {
 		r.checkFile(v, parse.Lookup(written, v.Name))
 		r.checkDistinct(v, parse.Lookup(written, v.Name))
 	}
+	r.checkData()
 }
 
 // checkDistinct rejects a name under `distinct_from` that is not a property. n is the variable's declaration.

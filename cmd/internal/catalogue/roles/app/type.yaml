@@ -15,8 +15,8 @@ description: |
   "sudo settle-app NAME COMMAND" runs a command with the user, directory, variables and sandbox of the program.
   An application without command has no sandbox. "sudo settle-app NAME --releases" lists the kept builds.
 
-  Undo and pruning keep the data in /var/lib/app-NAME. A renamed application starts with an empty directory,
-  unless you move the data first: see "settle help application".
+  Undo and pruning keep the data in /var/lib/app-NAME. settle refuses a rename
+  until you have moved the data: see "settle help application".
 
   The role runs on Debian 12 and 13. It has not been tested on the RHEL family.
 example: |
@@ -166,7 +166,16 @@ vars:
     default: []
     pattern: '^/[^\x00-\x1f\\"]+$'
     description: further existing directories to which the program may write. Their owners and modes have to allow that too
+  separate:
+    type: bool
+    description: true says that this is a new application, and no rename of one that leaves the manifest in the same run
   ensure: {enum: [present], description: "to remove an application, delete it from the manifest and prune"}
+data:
+  exists: |
+    [ -e "/var/lib/app-$1" ] || exit 1
+    file=$(find "/var/lib/app-$1/" ! -type d -print -quit) || exit 2
+    [ -n "$file" ]
+  rename: systemctl stop app-$1; mv -T /var/lib/app-$1 /var/lib/app-$2
 check:
   - that: var.name matches "^[a-z][a-z0-9_-]*$"
     message: the name becomes part of a unit's name, so use only lower-case letters, digits, "_" and "-"

@@ -12,6 +12,7 @@ description: |
   or an upgrade of Debian has changed the order of text.
 
   Pruning and undo keep the database and its account. "settle help databases" shows how to drop them, and how to add accounts.
+  settle refuses to rename an instance until you have renamed its database.
   After you have pruned the last instance, run "systemctl restart postgresql". Until then, only ufw keeps other hosts out.
 
   The role runs on Debian 12 and 13. It does not support the RHEL family.
@@ -48,7 +49,21 @@ vars:
       It does not turn ufw on. It does not enforce TLS, so use a private network, as of the role wireguard.
       A line of your own in pg_hba.conf remains in force, and wins if it comes first.
       Without pruning, the last address keeps its access after you delete it.
+  separate:
+    type: bool
+    description: true says that this is a new database, and no rename of one that leaves the manifest in the same run
   ensure: {enum: [present], description: "to stop managing the database, delete it from the manifest"}
+data:
+  exists: |
+    command -v psql >/dev/null || exit 1
+    query() { runuser -u postgres -- psql -XAt -p 5432 -d "$1" -c "$2"; }
+    found=$(query postgres "SELECT 1 FROM pg_database WHERE datname = '$1'") || exit 2
+    [ -n "$found" ] || exit 1
+    found=$(query "$1" 'SELECT 1 FROM pg_stat_user_tables LIMIT 1') || exit 2
+    [ -n "$found" ]
+  rename: >-
+    runuser -u postgres -- psql -c 'ALTER DATABASE "$1" RENAME TO "$2"; ALTER ROLE "$1" RENAME TO "$2"'
+    # after you have stopped its clients
 check:
   - {that: 'host.family not in ["rhel", "suse"]', message: the role postgres supports only Debian}
   - that: var.name matches "^[a-z][a-z0-9_-]*$" && var.name not in ["postgres", "template0", "template1"]
