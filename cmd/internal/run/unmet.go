@@ -12,6 +12,7 @@ import (
 // A difference is only a warning under `ignore_failure`, in a task, which does not apply the whole manifest, after
 // a rollback, which may have removed the difference, and if a resource is deferred, so that the exit code stays 75.
 func (r *run) reportUnmet() {
+	r.reportFaultyCopies()
 	found := r.listUnmet()
 	if len(found) == 0 {
 		return

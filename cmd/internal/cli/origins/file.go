@@ -17,16 +17,17 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/bounded"
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/project/typetable"
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/model"
 )
 
 // fileName is the lock file in types/. A .yaml extension would make it look like a manifest.
-const fileName = "origins.lock"
+const fileName = typetable.OriginsFile
 
 // Catalogue is the Origin.Source of the roles embedded in settle.
-const Catalogue = "catalogue"
+const Catalogue = typetable.CatalogueSource
 
 // Origin records where a type's folder was copied from.
 type Origin struct {
