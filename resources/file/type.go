@@ -22,5 +22,6 @@ func Type(opts Options) model.Type {
 		Properties: properties,
 		Decode:     w.decode,
 		Remove:     w.env.RemovePath,
+		Usage:      model.Usage{Access: model.FindPathAccess},
 	}
 }

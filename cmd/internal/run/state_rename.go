@@ -71,11 +71,12 @@ func (r *run) countPrunedByAdopt(isTwofold bool) int {
 			in.Review.Creations = joined.Creations
 		}
 	}
-	if !in.Review.Prune {
-		return 0
+	records := schedule.New(in).Records
+	stays := func(l *prune.Leftover) bool {
+		isRemoved := records.Prunes(l) && !l.Stay.IsSet()
+		return !isRemoved && records.MakeLoginExpiry(l) == nil
 	}
-	stays := func(l *prune.Leftover) bool { return l.Stay.IsSet() }
-	return len(slices.DeleteFunc(schedule.New(in).Records.Leftovers, stays))
+	return len(slices.DeleteFunc(records.Leftovers, stays))
 }
 
 // isOfAdoptedName reports whether manifest is the previous name whose state --adopt takes over. A plan still finds that

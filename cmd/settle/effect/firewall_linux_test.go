@@ -3,7 +3,7 @@ package effect_test
 import "testing"
 
 func (h host) testKeptRule(t *testing.T) {
-	const kept = "left behind: ufw_rule#ssh"
+	const kept = "check:settle/unmet/ufw_rule#ssh"
 	allow := func(from string) {
 		h.declare(t, "prune: true", "ufw_rule: [ssh: {port: 22, protocol: tcp, from: "+from+"}]", "file: [/srv/other: {content: a}]")
 	}
@@ -20,16 +20,15 @@ func (h host) testKeptRule(t *testing.T) {
 	defer h.Shell(t, "ufw disable")
 
 	allow("203.0.113.10")
-	h.expect(t, "settle apply -q", 0, kept)
+	h.expect(t, "settle apply -q", 1, kept)
 	expectSilence("settle apply -q --only file#/srv/other")
-	expectSilence("settle apply -q")
-	h.expect(t, "settle apply -o json", 0, `"gate": true`, `!"new"`)
-	h.expect(t, "settle status", 0, "left behind to keep ssh open: ufw_rule#ssh", "from=any")
+	h.expect(t, "settle apply -o json", 1, `"gate": true`, `!"new"`)
+	h.expect(t, "settle status", 1, "left behind to keep ssh open: ufw_rule#ssh", "from=any")
 
 	allow("any")
 	expectSilence("settle apply -q")
 	h.expect(t, "settle status", 0, "!keep ssh open")
 	allow("203.0.113.10")
-	h.expect(t, "settle apply -q", 0, kept)
-	h.expect(t, "settle forget ufw_rule#ssh && settle status", 0, "!keep ssh open")
+	h.expect(t, "settle apply -q", 1, kept)
+	h.expect(t, "settle forget ufw_rule#ssh && settle apply -q && settle status", 0, "!keep ssh open")
 }

@@ -204,7 +204,7 @@ func (r *removal) Check(_ context.Context, ask model.Ask) (model.Decision, error
 		return f.Unchanged(""), nil
 	}
 	if owner := r.findOwner(ask, result.Cut.Line); owner != "" {
-		return model.Decision{Keep: "it belongs to " + owner}, nil
+		return model.Decision{Keep: "it belongs to " + owner, Prospects: model.Prospects{IsTakenOver: true}}, nil
 	}
 	d, hidden := describe(r.noun, f, result), strings.Contains(r.marks, hadSecret)
 	d.Diff, d.Obstacles = r.editor.diff(f, result.Text, hidden, true), r.writer.Obstacles(ask.Ahead, f)

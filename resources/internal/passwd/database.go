@@ -51,6 +51,8 @@ type Database struct {
 	returning sync.Map // the groups that an undo restores, by user
 	endsLogin sync.Map // user name to func(User) bool; see DeclareLogin
 
+	// WritesKey reports whether a `file`, `line` or `block` may write a line with this ssh key into file. It may be nil.
+	WritesKey func(file, key string) bool
 	// ExactGroups is the set of users declared with `only_groups`.
 	ExactGroups sync.Map
 	// GetsKeys is the set of users who get an ssh key from another type, such as `authorized_key`.

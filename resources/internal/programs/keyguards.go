@@ -95,7 +95,9 @@ func (r *resource) guardKeys(compare comparer) comparer {
 			return c, err
 		}
 		if id := r.findWriter(); id != "" {
-			return keepFor(id + " has taken it over"), nil
+			kept := keepFor(id + " has taken it over")
+			kept.IsTakenOver = true
+			return kept, nil
 		}
 		r.nameRevoked(c)
 		r.doubtKeys(ask)

@@ -162,6 +162,15 @@ func (r *Runner) listWriters(file string) []writer {
 	return list
 }
 
+func (w writer) mayWrite(key string) bool {
+	return w.isWhole || strings.Contains(strings.Join(sshkeys.Lines(w.text), "\n"), sshkeys.KeyOf(key))
+}
+
+// WritesKey reports whether a resource of a built-in type may write a line with this ssh key into file.
+func (r *Runner) WritesKey(file, key string) bool {
+	return slices.ContainsFunc(r.listWriters(file), func(w writer) bool { return w.mayWrite(key) })
+}
+
 // findWriter returns the id of a resource that may still declare the key that is about to be pruned, or "".
 func (r *resource) findWriter() string {
 	if r.id != "" || r.isOfUndo {
@@ -169,7 +178,7 @@ func (r *resource) findWriter() string {
 	}
 	for _, w := range r.listWriters(r.keys.file) {
 		for _, line := range r.keys.diff {
-			if w.isWhole || strings.Contains(strings.Join(sshkeys.Lines(w.text), "\n"), sshkeys.KeyOf(r.parseKey(line[1:]).rest)) {
+			if w.mayWrite(r.parseKey(line[1:]).rest) {
 				return w.ref.String()
 			}
 		}

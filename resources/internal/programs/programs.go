@@ -82,12 +82,15 @@ func (r *Runner) Build(t *program.Type, instance func(*model.Body) program.Insta
 		Name:   t.Name,
 		Decode: func(b *model.Body) model.Spec { return k.decode(b, instance(b)) },
 		Remove: k.remove,
-		Usage:  model.Usage{Needs: k.listPrograms},
+		Usage:  model.Usage{Needs: k.listPrograms, Access: k.findAccess},
 
 		ReadLockOut: k.readLockOut,
 	}
 	if len(t.Identity) > 0 { // otherwise the type manages a machine-wide setting
 		built.DeclareAbsent = k.declareAbsent
+	}
+	if t.Access.Close != nil {
+		built.Close = k.closeAccount
 	}
 	if t.Lister != nil {
 		built.List = k.list
@@ -213,6 +216,7 @@ func (r *resource) claim(b *model.Body) {
 		b.Needs(model.UserObject(r.RunAs))
 	}
 	r.need(b)
+	r.needAccounts(b)
 }
 
 // identify returns the object named by the identity properties, such as "mysql_user shop host=localhost".

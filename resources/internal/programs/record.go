@@ -28,10 +28,10 @@ type record struct {
 }
 
 // prove returns the object's ownership record as JSON. It omits secrets, and for a `sensitive` resource all properties
-// except the identity and `backup`.
+// except the identity, `backup`, and those that make the object access.
 func (r *resource) prove() string {
 	values := slices.DeleteFunc(slices.Clone(r.Values), func(e value.Entry) bool {
-		return findProperty(r.Properties, e.Key).Secret || r.isPrivate(e) || r.hasSecret(e.Value)
+		return findProperty(r.Properties, e.Key).Secret || r.isPrivate(e) && !r.decidesAccess(e.Key) || r.hasSecret(e.Value)
 	})
 	proof, _ := json.Marshal(record{ // all fields can be marshaled
 		Name: r.env.Redact.Redact(r.Name), Properties: json.RawMessage(value.JSON(values)), RunAs: r.env.Redact.Redact(r.RunAs),
@@ -219,6 +219,7 @@ func (r *resource) compareLeftover(ctx context.Context, ask model.Ask, left mode
 func (r *resource) removeUnused(c *change, ask model.Ask, left model.Leftover, have state) {
 	c.Keep = r.findUser(ask, left, have)
 	if c.Keep != "" {
+		c.IsTakenOver = true
 		return
 	}
 	r.showRemoval(c, have)

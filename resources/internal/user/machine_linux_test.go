@@ -38,6 +38,7 @@ func TestMachine(t *testing.T) {
 	t.Run("leavers", m.testLeavers)
 	t.Run("last admin", m.testLastAdmin)
 	t.Run("lost sudo", m.testLostSudo)
+	t.Run("ended access", m.testEndedAccess)
 }
 
 func (m box) testPlans(t *testing.T) {

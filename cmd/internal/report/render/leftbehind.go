@@ -1,7 +1,6 @@
 package render
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 
@@ -10,24 +9,19 @@ import (
 	"github.com/settle-cm/settle/model/shelltext"
 )
 
-// leftReason is the key that groups orphaned objects into one note.
-type leftReason struct {
-	model.LeftBehind // ID and Object are unset
-	isOfAccess       bool
-}
-
 // leftBehindNotes returns the notes about orphaned objects (no longer declared, but still on the host), one for each reason
 // they were not removed. A final note names the run's backup, if any.
 func leftBehindNotes(r *model.Report) (notes []model.Problem) {
-	var reasons []leftReason
-	byReason := map[leftReason][]model.LeftBehind{}
-	givesAccess := map[string]bool{} // per resource, since `settle forget` covers all its objects
+	var reasons []model.LeftBehind // ID and Object are unset
+	byReason := map[model.LeftBehind][]model.LeftBehind{}
 	for _, l := range r.LeftBehind {
-		givesAccess[l.ID] = givesAccess[l.ID] || isAccess(l.Object)
-	}
-	for _, l := range r.LeftBehind {
-		key := leftReason{LeftBehind: model.LeftBehind{Kept: l.Kept, Moved: l.Moved, WaitsFor: l.WaitsFor, InvalidType: l.InvalidType}}
-		key.isOfAccess = givesAccess[l.ID] && l.WaitsFor == "" // postponed removals all get the same advice
+		if l.Access == model.AccessUnmet || l.Access == model.AccessClosed && l.Kept == "" {
+			continue
+		}
+		key := model.LeftBehind{Kept: l.Kept, Moved: l.Moved, WaitsFor: l.WaitsFor, InvalidType: l.InvalidType}
+		if l.Access == model.AccessKept && l.WaitsFor == "" { // postponed removals all get the same advice
+			key.Access = l.Access
+		}
 		if byReason[key] == nil {
 			reasons = append(reasons, key)
 		}
@@ -46,7 +40,7 @@ func leftBehindNotes(r *model.Report) (notes []model.Problem) {
 }
 
 // adviseOnLeftBehind returns the note for the objects that were left behind for one reason.
-func adviseOnLeftBehind(key leftReason, list []model.LeftBehind) model.Advice {
+func adviseOnLeftBehind(key model.LeftBehind, list []model.LeftBehind) model.Advice {
 	reason := key.Kept
 	names := nameLeftBehind(list)
 	ref := "REF"
@@ -57,8 +51,8 @@ func adviseOnLeftBehind(key leftReason, list []model.LeftBehind) model.Advice {
 	if reason != "" {
 		advice = model.Advice{Message: "left behind: " + model.ListPaths(names) + ": " + reason, Suggestion: "settle forget " + ref + " keeps it for good, and ends this note"}
 	}
-	if key.isOfAccess {
-		advice.Suggestion = adviseOnAccess(list, reason == "")
+	if key.Access != "" { // no `settle forget`, which would leave the access in place permanently
+		advice.Suggestion = "it may still give access"
 	}
 	if key.Moved { // no `settle forget`: a still declared resource would apply again
 		advice.Suggestion = "remove it when nothing uses it any more, or give its resource keep: true"
@@ -95,40 +89,6 @@ func noteBackup(run string, b *model.Backup) model.Problem {
 	restore := strings.TrimSpace("settle restore " + run + " " + b.RestoreFlags)
 	advice := model.Advice{Message: "backup in " + b.Dir + " (" + download.Size(b.Bytes) + ")", Suggestion: restore + " puts it back"}
 	return model.Problem{Advice: advice, Note: true}
-}
-
-const objectAuthorizedKey = "authorized_key"
-
-// isAccess reports whether an object may let an offboarded user log in or become root.
-func isAccess(o model.Object) bool {
-	if o.Kind == model.ObjectPath {
-		return model.FindGrantor(o.Name) != "" || strings.Contains(o.Name, "/authorized_keys")
-	}
-	return mayBeLeaver(o) || slices.Contains([]string{model.ObjectMembership, model.ObjectKeys, objectAuthorizedKey}, o.Kind)
-}
-
-func mayBeLeaver(o model.Object) bool { return o.Kind == model.ObjectUser && o.Name != "root" }
-
-// adviseOnAccess returns advice for orphaned objects that grant access. It never suggests `settle forget`, which would
-// leave the access in place permanently.
-func adviseOnAccess(list []model.LeftBehind, canPrune bool) string {
-	hasLeaver := slices.ContainsFunc(list, func(l model.LeftBehind) bool { return mayBeLeaver(l.Object) })
-	hasRoot := slices.ContainsFunc(list, func(l model.LeftBehind) bool { return l.Object.Name == "root" })
-	hasKey := slices.ContainsFunc(list, func(l model.LeftBehind) bool { return l.Object.Kind == objectAuthorizedKey })
-	var phrases []string
-	if canPrune {
-		phrases = append(phrases, "remove with --prune")
-	}
-	if !canPrune && hasLeaver {
-		phrases = append(phrases, "a leaver whose account has not expired can log in until you declare it with locked: true or ensure: absent")
-	}
-	if !canPrune && hasRoot {
-		phrases = append(phrases, "declare root again, with only the keys that should stay")
-	}
-	if hasKey {
-		phrases = append(phrases, "a key still logs in until it is pruned or declared with ensure: absent")
-	}
-	return cmp.Or(strings.Join(phrases, "; "), "if it lets a leaver in, remove it by hand; otherwise declare it again")
 }
 
 // nameLeftBehind lists each resource id once, followed by its objects unless the id already names them.

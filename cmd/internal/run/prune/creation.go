@@ -28,6 +28,7 @@ func (p *Records) ownedBy(c model.Creation, r *model.Resource, m *model.Manifest
 	c.Restarts = p.restarts()[c.ID]
 	c.Settings = p.listSettingDigestsOf(r)
 	c.After = listDependencies(r, m)
+	c.Ends = p.endsWithDeclaration(&c, r)
 
 	// These fields apply only to orphans.
 	c.Left = 0
@@ -62,7 +63,7 @@ func isSame(a, b *model.Creation) bool {
 	switch {
 	case a.ID != b.ID, a.Part != b.Part, a.Found != b.Found, a.Backup != b.Backup:
 		return false
-	case a.Left != b.Left, a.Rival != b.Rival, a.Restored != b.Restored, a.Own != b.Own:
+	case a.Left != b.Left, a.Rival != b.Rival, a.Restored != b.Restored, a.Own != b.Own, a.Ends != b.Ends:
 		return false
 	case !slices.Equal(a.Proofs, b.Proofs), !slices.Equal(a.Settings, b.Settings):
 		return false

@@ -38,7 +38,7 @@
 //	jobs.go                         checkouts of other CI jobs
 //	purge.go, keep.go               what a purge skips; keep: true
 //	own.go, found.go                own: true; found objects
-//	access.go                       groups and ssh keys of removed users
+//	access.go                       access, which ends even without pruning
 //	ledger.go, traces.go            writing records during an apply
 //	history.go, stopped.go          failures in earlier applies
 //	paths.go                        paths that are equal through symlinks or case

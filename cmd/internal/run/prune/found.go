@@ -114,7 +114,7 @@ func (p *Records) encodeFound(results []model.Result) (text []byte) {
 			c.Subscribers = r.Subscribers
 		}
 		entry := strings.Join(append([]string{c.ID, c.Kind, c.Part, p.Options.Redact(c.Proofs[0]), c.Name}, c.Subscribers...), fieldEnd)
-		if p.hasSecret(entry) || p.hasKeepOrOwn(c.ID) {
+		if p.hasSecret(entry) || p.hasKeepOrOwn(c.ID) || p.findAccess(&c).IsOwnedByDefault() {
 			return
 		}
 		text = append(text, markFound)

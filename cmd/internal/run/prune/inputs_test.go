@@ -245,7 +245,13 @@ func madeDirectory(name, path string) model.Creation {
 }
 
 func madeLine(name, path, key string) model.Creation {
-	return part(made("line#"+name, at(path)), storedPiece(key))
+	return seen(part(made("line#"+name, at(path)), storedPiece(key)))
+}
+
+// seen marks a record whose object ends with its declaration.
+func seen(c model.Creation) model.Creation {
+	c.Ends = true
+	return c
 }
 
 func madeUser(name string) model.Creation { return made("user#"+name, model.UserObject(name)) }

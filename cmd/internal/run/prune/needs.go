@@ -11,7 +11,7 @@ import (
 // findNeed keeps an orphan that a resource or another manifest still needs. If a resource needs the orphan's path for
 // something else, the orphan is marked IsInTheWay and removed.
 func (p *Records) findNeed(l *Leftover) Stay {
-	if !p.Options.Prune {
+	if !p.Prunes(l) && !l.Access.IsSet() {
 		return Stay{}
 	}
 	user, isUsed := p.findUser(l.Key())

@@ -8,7 +8,8 @@ import (
 )
 
 // `own: true` makes pruning treat a pre-existing object as if settle had created it. The record gets Creation.Own but keeps
-// Creation.Found, so that ownership can be released later.
+// Creation.Found, so that ownership can be released later. Declared keys, memberships and allowing firewall rules are
+// always recorded in this way.
 
 // own returns the new record for a resource with `own: true`, or nil if the record is unchanged. last is the current
 // record, or nil.
@@ -29,7 +30,7 @@ func (l *Ledger) own(c model.Creation, how model.TraceKind, last *model.Creation
 
 // reviewOwn releases an object whose resource no longer has `own: true`. An object that settle created keeps its record.
 func (p *Records) reviewOwn(c *model.Creation, owner claimant) *model.Creation {
-	if !c.Own {
+	if !c.Own || p.findAccess(c).IsOwnedByDefault() {
 		return c
 	}
 	r := cmp.Or(owner.resource, p.off()[c.ID])

@@ -75,6 +75,7 @@ type Records struct {
 	aboveKept  func() map[string]bool
 
 	manifestsByDir func() map[string]string
+	enabledTypes   func() map[string]bool
 }
 
 // Leftover is an orphan: a recorded object that the manifest no longer declares.
@@ -83,6 +84,9 @@ type Leftover struct {
 	Stay  Stay           // if set, why it is kept regardless of the host's state
 	Spec  model.Spec     // the removal step; nil if its type has none
 	OffBy model.OffCause // the condition that disabled its resource, if still declared
+
+	Access model.AccessRule
+	Need   Stay // the result of findNeed, even if Stay is another reason
 
 	GoesWithAccount bool // a membership or ssh key whose account is also removed
 	IsInDoubt       bool // may be orphaned only in this run; a purge skips it even without Stay
@@ -136,6 +140,7 @@ func newRecords(opts Options) *Records {
 	p.spared = sync.OnceValue(p.listSpared)
 	p.aboveKept = sync.OnceValue(func() map[string]bool { return listAboveKept(m) })
 	p.manifestsByDir = sync.OnceValue(p.listManifestsByDir)
+	p.enabledTypes = sync.OnceValue(func() map[string]bool { return listEnabledTypes(m) })
 	return p
 }
 

@@ -369,7 +369,11 @@ func TestStaysWithoutARemoval(t *testing.T) {
 		{name: "a membership", declared: declared{user("ann")}, recorded: recorded{membership("ann")}, want: goes},
 		{
 			name: "ssh keys", declared: declared{user("ann")},
-			recorded: recorded{made("user#ann", model.Object{Kind: model.ObjectKeys, Name: "ann"})}, want: goes,
+			recorded: recorded{seen(made("user#ann", model.Object{Kind: model.ObjectKeys, Name: "ann"}))}, want: goes,
+		},
+		{
+			name: "ssh keys that were deleted under an older release", declared: declared{user("ann")},
+			recorded: recorded{made("user#ann", model.Object{Kind: model.ObjectKeys, Name: "ann"})}, want: prune.UnseenKeys,
 		},
 	})
 }

@@ -12,6 +12,7 @@ func (l *Ledger) applyTrace(acted *model.Resource, trace model.Trace) (next, las
 	c := l.newRecord(acted, trace)
 	last = l.records[c.Key()]
 	recipient := l.findRecipient(acted, trace)
+	c.ID, c.Ends = recipient.ID(), last != nil && last.Ends
 	how := trace.How
 	if how == model.TraceChanged && l.isRecordedUnderAlias(c.Key()) {
 		how = model.TraceCreated
@@ -23,7 +24,7 @@ func (l *Ledger) applyTrace(acted *model.Resource, trace model.Trace) (next, las
 		return Dropped(&c), last
 	case recipient.Keep, l.review.hasSecret(c.Name):
 		return nil, last
-	case recipient.Own:
+	case recipient.Own, l.review.findAccess(&c).IsOwnedByDefault():
 		return l.own(c, how, last, recipient), last
 	case !changesRecord(how, last):
 		return nil, last

@@ -13,11 +13,10 @@ type removedUser struct {
 	closing model.Spec
 }
 
-// listRemovedUsers returns the user accounts to expire: those that this pass removes, and those kept only because of their home
-// directory or a failed fact.
+// listRemovedUsers returns the orphaned accounts to close. A failed fact, which prevents removals, does not prevent that.
 func (s *Schedule) listRemovedUsers() (list []removedUser) {
 	records := s.Records
-	if records.Options.Prune && isFactVeto(records.Options.Veto) {
+	if isFactVeto(records.Options.Veto) {
 		opts := s.Input.Review // review again without the veto
 		opts.Creations, _ = s.splitCreations()
 		records = prune.Review(opts)
@@ -29,6 +28,9 @@ func (s *Schedule) listRemovedUsers() (list []removedUser) {
 	}
 	return list
 }
+
+// ClosingOf returns the node that closes the orphaned account o, or nil.
+func (s *Schedule) ClosingOf(o model.Object) *Removal { return s.closingOf[o] }
 
 // access matches the Object.String of objects that belong to sudo, sshd or PAM.
 var access = model.Pattern(`^(/etc/(sudoers|ssh/|pam\.d/)|unit sshd?([.@]|$)|package (sudo|openssh))|/\.ssh(/|$)`)

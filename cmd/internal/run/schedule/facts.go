@@ -87,7 +87,7 @@ func (s *Schedule) keepInPass(first int) {
 func (s *Schedule) postponeRemovals(why Reason) map[string]string {
 	subscribed := map[string]string{}
 	for _, l := range s.Records.Leftovers {
-		if !s.Input.Review.Prune || l.IsInDoubt {
+		if !s.Input.Review.Prune && !s.Records.Prunes(l) || l.IsInDoubt {
 			continue
 		}
 		for _, id := range l.Subscribers {

@@ -55,7 +55,7 @@ func rank(c *model.Creation) int {
 func (s *Schedule) listRemovable() []*prune.Leftover {
 	var byRank [rankGroup + 1][]*prune.Leftover
 	for _, l := range slices.Backward(s.Records.Leftovers) {
-		if s.Records.Options.Prune && !l.Stay.IsSet() {
+		if s.Records.Prunes(l) && !l.Stay.IsSet() {
 			at := rank(l.Creation)
 			byRank[at] = append(byRank[at], l)
 		}

@@ -79,6 +79,7 @@ func (s *Schedule) addRemovals() {
 	s.Manifest = new(*s.Input.Selected)
 	s.Manifest.Resources = slices.Grow(slices.Clip(s.Manifest.Resources), len(list)+len(dirs))
 	s.removalOf = map[*prune.Leftover]*Removal{}
+	s.closingOf = map[model.Object]*Removal{}
 	taken := s.Input.Selected.ListIDs()
 	for _, l := range list {
 		s.addLeftover(l, taken)
@@ -115,8 +116,9 @@ func (s *Schedule) addLeftover(l *prune.Leftover, taken map[string]bool) {
 
 func (s *Schedule) addAccountExpiry(l removedUser, taken map[string]bool) {
 	ref := takeName(l.account.ID+" (login)", l.account.Name, taken)
-	s.addNode(KindAccountExpiry, &Removal{Orphan: l.account, ExpiresAccount: true}, model.Resource{Ref: ref, Tries: 1, Spec: l.closing})
-	s.expiryCount++
+	r := &Removal{Orphan: l.account, ExpiresAccount: true}
+	s.closingOf[l.account.Object] = r
+	s.addNode(KindAccountExpiry, r, model.Resource{Ref: ref, Tries: 1, Spec: l.closing})
 }
 
 func (s *Schedule) addPurge(n int, taken map[string]bool) {
@@ -149,5 +151,5 @@ func (s *Schedule) addNode(kind Kind, r *Removal, resource model.Resource) {
 // ListReported returns the resources of Manifest that appear in the report. Purges are left out, because they are reported
 // with their directory.
 func (s *Schedule) ListReported() []model.Resource {
-	return s.Manifest.Resources[:len(s.Input.Selected.Resources)+len(s.removalOf)+s.expiryCount]
+	return s.Manifest.Resources[:len(s.Input.Selected.Resources)+len(s.removalOf)+len(s.closingOf)]
 }

@@ -55,7 +55,7 @@ type Schedule struct {
 	pairFacts      map[int][]string  // see mapPairFacts
 	protectedPaths map[string]string // see listWaitingPaths
 	removalOf      map[*prune.Leftover]*Removal
-	expiryCount    int // number of Removals that expire an account
+	closingOf      map[model.Object]*Removal // the Removals that expire an account
 }
 
 // Kind is the kind of a node.

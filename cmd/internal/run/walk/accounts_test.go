@@ -83,7 +83,7 @@ func TestTheAccountOfALeaverIsClosed(t *testing.T) {
 	}, {
 		name:     "it stays open when its closing was undone",
 		declared: []declared{failing}, departed: []departed{leaver}, supervisor: answers{undone: "user#ann (login)"},
-		acts: "exec#backup fails", says: []string{"warning: the account stays open: its change was undone"},
+		acts: "exec#backup fails", says: []string{"unmet: the account stays open: its change was undone"},
 	}, {
 		name:     "it stays open when the run has too many removals",
 		departed: []departed{leaver}, max: new(0),

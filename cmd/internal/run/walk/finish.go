@@ -57,6 +57,7 @@ type remainingOrphan struct {
 	kept     string
 	waitsFor string
 	isGate   bool
+	access   model.AccessState
 }
 
 // listRemaining returns the orphans that still exist and, in gone, the journal records that drop the orphans that something
@@ -88,6 +89,7 @@ func (w *Walk) listRemaining(ctx context.Context, results []model.Result) (list 
 		if isGone {
 			gone = append(gone, prune.Dropped(l.Creation))
 		} else {
+			w.judgeAccess(ctx, &item)
 			list = append(list, item)
 		}
 	}
@@ -173,7 +175,7 @@ func (w *Walk) listLeftBehind(remaining []remainingOrphan) (list []model.LeftBeh
 		}
 		entry := model.LeftBehind{
 			ID: l.ID, Object: model.Object{Kind: l.Kind, Name: redact(l.Name)},
-			Moved: l.HasMoved, WaitsFor: redact(item.waitsFor),
+			Moved: l.HasMoved, WaitsFor: redact(item.waitsFor), Access: item.access,
 		}
 		if item.waitsFor == "" {
 			entry.Kept = redact(item.kept)

@@ -60,9 +60,6 @@ func (w *Walk) notePreexisting(ctx context.Context, results []model.Result) {
 	isNoted := map[string]bool{}
 	for _, l := range departed {
 		message := nameFound(l) + " is left behind: it has left the manifest, but settle did not create it"
-		if isLoginKey(l.Spec) {
-			message = nameFound(l) + " has left the manifest, and still logs in: settle did not add it, and it had no own: true"
-		}
 		if w.isRemovedIndirectly(l, purged) {
 			continue
 		}

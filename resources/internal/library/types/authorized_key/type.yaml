@@ -1,8 +1,8 @@
 description: |
   ssh keys that may log in as a user, beside the other keys of the account
 
-  The other lines of authorized_keys stay. The user must not have ssh_keys, which is the whole file. After an edit of key,
-  the former key logs in until pruning removes it.
+  The other lines of authorized_keys stay. The user must not have ssh_keys, which is the whole file. A key that leaves
+  the manifest is revoked, even without prune.
 example: |
   - backup:
       user: deploy
@@ -38,6 +38,7 @@ needs: {users: '${var.ensure == "present" ? var.user : ""}'}
 program: key.sh
 files: [../shared/key-file.sh, ../shared/key-file.awk]
 x-settle-keys: login # internal to settle: a copy of this type may not work with another release
+x-settle-access: {remove: true}
 identity: [user, path, key]
 run_as: root
 prune: true

@@ -30,8 +30,15 @@
         plans 'a: {port: 22, source: 192.0.2.1}, b: {service: ssh, ensure: absent}' '1 to remove'
         sed -i s/8250/8150/ settle.yaml; settle apply --prune; grep '"8006-8150"' /etc/firewalld/zones/public.xml
       stable: true
+    - do: | # without prune, an allowing rule ends, and a source stays in the zone drop
+        rules() { echo "resources: [firewalld_rule: [$1]]" >ends.yaml; settle apply ends.yaml; }
+        rules 'api: {port: 7100}, scanner: {source: 203.0.113.7, zone: drop}'
+        rules 'api: {port: 7100, source: 203.0.113.10}'
+        grep 203.0.113.7 /etc/firewalld/zones/drop.xml; test "$(grep -c '"7100"' /etc/firewalld/zones/public.xml)" = 1
+        echo 'resources: []' >ends.yaml; settle apply --prune ends.yaml
+      stable: true
   pruned: |
-    firewall-cmd --list-all | xargs | grep 'services: dhcpv6-client ssh ports: 8005/tcp 99/tcp protocols.*rich rules:$'
+    firewall-cmd --list-all | xargs | grep 'services: dhcpv6-client ssh ports: 99/tcp protocols.*rich rules:$'
     ! grep -e http -e '<rule' /etc/firewalld/zones/*.xml
 
 - name: rules that were made by hand, while the daemon is off

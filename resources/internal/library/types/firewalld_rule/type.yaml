@@ -28,6 +28,10 @@ needs:
   paths: '${concat(["/etc/firewalld/zones/" + var.zone + ".xml"], map(flatten([var.service ?? []]), "/etc/firewalld/services/" + string(#) + ".xml"))}'
 identity: [zone, service, port, protocol, source]
 prune: true
+x-settle-access: # internal to settle
+  remove: true
+  except: {zone: [drop, block], service: [""], port: [""]} # a source that is shut out
+  while: [firewalld, firewalld_rule]
 after:
   - package#firewalld
   - '${var.service != nil ? "package" : ""}' # a package may bring the service

@@ -106,6 +106,24 @@
       verify: rm -f /root/.my.cnf && mariadb -e 'DO 0'
   kept: [mysql_user#shop]
 
+- name: an account that leaves the manifest is locked
+  offline: true
+  packages: mariadb-server
+  shares: mariadb
+  setup: systemctl start mariadb
+  by_hand: mariadb -e "CREATE USER barred@localhost ACCOUNT LOCK"
+  resources: |
+    - mysql_user: [barred: {}]
+  then:
+    - do: |
+        accounts() { echo "resources: [mysql_user: [barred: {}, $1]]" >ends.yaml; settle apply --state-dir $2 ends.yaml; }
+        show() { mariadb -Ne "SHOW CREATE USER $1@localhost"; }
+        accounts 'ben: {password: horse}' first; mariadb -e 'ALTER USER ben@localhost PASSWORD EXPIRE INTERVAL 90 DAY'
+        accounts '' first; MYSQL_PWD=horse mariadb -u ben -e 'DO 0' 2>&1 | grep locked
+        accounts 'ben: {password: horse}' lost; MYSQL_PWD=horse mariadb -u ben -e 'DO 0'
+        show ben | grep 'INTERVAL 90 DAY'; show barred | grep 'ACCOUNT LOCK'
+      stable: true
+
 - name: accounts that were made by hand
   offline: true
   packages: mariadb-server

@@ -41,3 +41,4 @@ list: true
 files: [../shared/mysql.sh, ../shared/listing.sh, ../shared/mysql-list.sh, ../shared/many.sh]
 run_as: root
 identity: [user, host]
+x-settle-access: {close: {closed: true}} # internal to settle; see closing.sh

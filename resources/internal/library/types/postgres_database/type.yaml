@@ -69,3 +69,4 @@ list: true
 files: [../shared/postgres.sh, ../shared/listing.sh, ../shared/postgres-list.sh]
 run_as: postgres
 identity: [name, port]
+x-settle-access: {uses: {owner: postgres_role}} # internal to settle

@@ -42,6 +42,12 @@
       verify: |
         test -z "$(grep -r hunter2-of-pg state; cat state/*/undo/*/log | grep -o '"state":"[^"]*' | cut -c10- | base64 -d | grep hunter2-of-pg)"
       undone: sh login 2
+    - do: | # a role that leaves the manifest loses its login, unless it owns a declared database
+        roles() { echo "resources: [postgres_database: [shop: {owner: shop}], postgres_role: [$1]]" >ends.yaml; settle apply ends.yaml; }
+        logins() { su postgres -c "psql -XAt -c \"SELECT rolname FROM pg_roles WHERE rolcanlogin AND rolname IN ('ben', 'shop') ORDER BY 1\"" | xargs; }
+        roles 'ben: {}, shop: {}'; roles 'other: {}' | grep unmet/postgres_role#shop; test "$(logins)" = shop
+        roles 'ben: {}, shop: {}'; test "$(logins)" = 'ben shop'
+      stable: true
     - resources: |
         - postgres_role: [restored: {password: hunter2-of-pg}]
       do: su postgres -c "psql -Xq -c \"CREATE ROLE restored LOGIN PASSWORD 'md5$(printf hunter2-of-pgrestored | md5sum | cut -c -32)'\""

@@ -39,3 +39,4 @@ list: true
 files: [../shared/postgres.sh, ../shared/listing.sh, ../shared/postgres-list.sh]
 run_as: postgres
 identity: [name, port]
+x-settle-access: {close: {login: false}} # internal to settle

@@ -36,12 +36,20 @@
   verify: ufw show added | grep 25,587
   then:
     - {do: "sed -i 's/25,587/587,25/; s,10.2.2.2,&/32,' settle.yaml; settle apply --prune --detailed-exitcode", stable: true}
-    - do: | # a list spares the rule that it has found
-        ufw allow 7001
-        echo 'resources: [ufw_rule: [mixed: {port: [7001, 7002]}]]' >mixed.yaml; settle apply mixed.yaml
+    - do: | # a list that is not access spares the rule that it has found
+        ufw deny 7001
+        echo 'resources: [ufw_rule: [mixed: {action: deny, port: [7001, 7002]}]]' >mixed.yaml; settle apply mixed.yaml
         sed -i 's/\[7001, 7002]/7003, ensure: absent/' mixed.yaml; settle apply --prune mixed.yaml
       stable: true
       verify: test "$(ufw show added | grep -o '700.')" = 7001
+    - do: | # without prune, only an allowing rule ends, and only while another rule is declared
+        rules() { echo "resources: [file: [motd: {path: motd, content: x}], $1]" >ends.yaml; settle apply ends.yaml; }
+        ufw allow 7101
+        rules 'ufw_rule: [found: {port: 7101}, deny: {port: 7102, action: deny}, out: {port: 7103, direction: out}, web: {port: 7104}]'
+        rules 'ufw_rule: [web: {port: 7104}]'
+        rules '' | grep unmet/ufw_rule#web
+      stable: true
+      verify: test "$(ufw show added | grep -o '710.' | sort | xargs)" = '7102 7103 7104'
     - resources: '- ufw_rule: [mail: {port: "25,587", protocol: tcp, from: [10.2.2.2, 10.3.3.3, any]}]'
     - do: | # the narrower rule inherits the record, so the last step removes it
         sed -i 's,10.3.3.3. any,0.0.0.0/0,' settle.yaml; settle apply --prune

@@ -63,6 +63,10 @@ run_as: root
 needs: {programs: ufw}
 identity: [port, protocol, from, to, direction, interface]
 prune: true
+x-settle-access: # internal to settle
+  remove: true
+  only: {action: [allow, limit], direction: [in, routed]}
+  while: [ufw, ufw_rule]
 after:
   - package#ufw
   - '${any(flatten([var.port ?? 0]), string(#) matches "[A-Za-z]") ? "package" : ""}' # a package brings the profile

@@ -1,0 +1,145 @@
+package walk
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"github.com/settle-cm/settle/cmd/internal/run/prune"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/shelltext"
+)
+
+// This file handles orphans that let somebody in, after the last pass: it reports the access that is still open as unmet,
+// and ends the sessions of closed accounts.
+
+const unseenAccess = "settle ends only the access that 0.12 or later has seen declared"
+
+// judgeAccess sets item.access, and reports the orphan as unmet if it is open.
+func (w *Walk) judgeAccess(ctx context.Context, item *remainingOrphan) {
+	l := item.left
+	if !l.Access.IsSet() || l.Part == model.PartParent {
+		return
+	}
+	item.access = model.AccessKept
+	switch {
+	case !w.judgesAccess(l) || item.waitsFor != "":
+	case l.Access.Ends == model.EndsByClosing:
+		w.judgeLogin(ctx, item)
+	case l.IsForeign() && !l.Access.IncludesFound, w.isTakenOver(l):
+		item.access = ""
+	default:
+		w.reportOpen(item, item.kept)
+	}
+}
+
+// judgesAccess reports whether this run has had the chance to end the access through l. A removal that has failed or was
+// skipped already makes the run fail.
+func (w *Walk) judgesAccess(l *prune.Leftover) bool {
+	why := w.records.Options.Veto.Why
+	if why == prune.PartialRun || why == prune.ReplacedFact || !w.Schedule.IsLast {
+		return false
+	}
+	r := w.removalOf(l)
+	return r == nil || r.result() != nil && r.result().Status == model.Stable
+}
+
+// isTakenOver reports whether l is kept because a resource or another manifest declares the same access.
+func (w *Walk) isTakenOver(l *prune.Leftover) bool {
+	if r := w.removalOf(l); r != nil {
+		return r.isTakenOver || r.kept.Why == respelled || isInUse(r.kept)
+	}
+	return l.Need.IsSet()
+}
+
+// judgeLogin is judgeAccess for an account.
+func (w *Walk) judgeLogin(ctx context.Context, item *remainingOrphan) {
+	l, closing := item.left, w.closingOf(item.left)
+	var found model.LoginState
+	switch {
+	case l.Need.Why == prune.OtherManifest, l.IsForeign() && !w.records.EndsAccess(l):
+	case closing != nil && closing.hasActed():
+		found.IsClosed = true
+	case closing != nil && closing.hasReported():
+		return
+	default:
+		found = w.readLogin(ctx, l)
+	}
+	switch {
+	case found.IsClosed && w.records.Options.Prune:
+		item.access = model.AccessClosed
+	case found.IsClosed:
+		item.access, item.kept = model.AccessClosed, ""
+	case !found.LetsIn:
+		item.access = ""
+	case w.isPlan && slices.ContainsFunc(w.removals, (*removal).hasActed): // the apply may revoke the account's keys
+	default:
+		w.reportOpen(item, cmp.Or(found.Exempt, w.records.FindReasonToStayOpen(l).Text, item.kept))
+	}
+}
+
+func (w *Walk) readLogin(ctx context.Context, l *prune.Leftover) model.LoginState {
+	spec := w.records.MakeClosing(l)
+	if spec == nil || ctx.Err() != nil {
+		return model.LoginState{}
+	}
+	ask := model.Ask{ID: l.ID, Preview: w.isPlan, SkipGuards: w.opts.Engine.SkipGuards, IsAfterWalks: true}
+	ask.Owner = func(o model.Object) string { return w.Schedule.FindOwner(o, "", false) }
+	d, _ := probe(ctx, spec, ask) // only root can read the accounts, and only root can have changed them
+	return d.Login
+}
+
+// closingOf returns the node that closes the account l, or nil.
+func (w *Walk) closingOf(l *prune.Leftover) *removal {
+	scheduled := w.Schedule.ClosingOf(l.Object)
+	if scheduled == nil {
+		return nil
+	}
+	return w.removalAt(scheduled.Index)
+}
+
+// hasActed reports whether r has made a change or, in a plan, would make one.
+func (r *removal) hasActed() bool { return r.walk.isChanged(r.scheduled.Index) }
+
+// hasReported reports whether the row of r already makes the run fail.
+func (r *removal) hasReported() bool {
+	o := r.result()
+	return o == nil || o.Status != model.Stable || len(o.Unmet) > 0
+}
+
+// reportOpen reports an orphan as unmet. why is the reason to keep it.
+func (w *Walk) reportOpen(item *remainingOrphan, why string) {
+	l := item.left
+	advice := "declare it again, end it by hand"
+	switch {
+	case item.kept == "" && !l.Ends && !w.records.Prunes(l):
+		advice = "remove it with --prune"
+	case l.Access.Ends == model.EndsByClosing:
+		advice = "declare it again as present or absent"
+	}
+	if !l.Ends && w.removalOf(l) == nil {
+		why = unseenAccess
+	}
+	item.access = model.AccessUnmet
+	if r := w.removalOf(l); r != nil && r.hasReported() {
+		return
+	}
+	w.run.AddUnmet(l.ID, model.Pos{}, l.String()+" has left the manifest, and still gives access: "+why+
+		"; "+advice+", or accept it with settle forget "+shelltext.Quote(l.ID))
+}
+
+// EndSessions ends the open sessions of the orphaned accounts that are closed. Call it after any rollback, which cannot
+// bring a session back.
+func (w *Walk) EndSessions(ctx context.Context) {
+	for _, r := range w.removals {
+		if !r.isAccountExpiry() || !r.orphan.Ends {
+			continue
+		}
+		switch hasEnded, err := w.records.EndSessions(ctx, r.orphan); {
+		case err != nil:
+			w.run.AddUnmet(r.orphan.ID, model.Pos{}, "the sessions of "+r.orphan.Name+" are still open: "+err.Error())
+		case hasEnded:
+			w.run.Alert("the sessions of "+r.orphan.Name+" are ended", "")
+		}
+	}
+}

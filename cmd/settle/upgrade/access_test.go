@@ -1,0 +1,47 @@
+//go:build linux
+
+package upgrade
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/settle-cm/settle/testdata/machine"
+)
+
+func TestTheFirstRunClosesNoAccess(t *testing.T) {
+	machine.Require(t)
+	eachRelease(t, func(s site) {
+		if !s.has("left-open") {
+			s.Skip("no server of this release is recorded")
+		}
+		m := machine.StartOffline(s)
+		m.Install(s, "sudo ufw")
+		if err := os.CopyFS(filepath.Join(m.Share, "left-open"), os.DirFS(filepath.Join(s.dir, "left-open"))); err != nil {
+			s.Fatal(err)
+		}
+		const show = "bash /share/left-open/server.sh show"
+		const apply = "/share/settle apply --state-dir /var/lib/left-open /share/left-open/settle.yaml"
+		m.Shell(s, "bash /share/left-open/server.sh load")
+		before := m.Shell(s, show)
+		for range 2 {
+			out, code := m.Run(s, "sh", "-c", apply)
+			for _, id := range []string{"user#ci", "user#ben", "authorized_key#robot", "file#/etc/sudoers.d/ben", "ufw_rule#database"} {
+				if code != 1 || !strings.Contains(out, "check:settle/unmet/"+id) {
+					s.Errorf("exit %d, want 1 and %s as unmet:\n%s", code, id, out)
+				}
+			}
+			if diff := cmp.Diff(before, m.Shell(s, show)); diff != "" {
+				s.Fatalf("the upgrade has changed the server:\n%s", diff)
+			}
+		}
+
+		// That release kept the keys of a declared user even with pruning.
+		m.Run(s, "sh", "-c", apply+" --prune")
+		m.Shell(s, "test -s /home/ci/.ssh/authorized_keys; test ! -e /etc/sudoers.d/ben")
+	})
+}

@@ -1,0 +1,113 @@
+package programs
+
+import (
+	"context"
+	"maps"
+	"slices"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/program"
+	"github.com/settle-cm/settle/model/value"
+	"github.com/settle-cm/settle/resources/internal/kit"
+)
+
+// This file implements x-settle-access, which program.Access describes.
+
+// findAccess implements model.Usage.Access.
+func (k *kind) findAccess(left model.Leftover) model.AccessRule {
+	switch {
+	case k.Access.Close != nil:
+		return model.AccessRule{Ends: model.EndsByClosing}
+	case !k.Access.Remove || !k.matchesAccess(left):
+		return model.AccessRule{}
+	}
+	return model.AccessRule{Ends: model.EndsByRemoval, IncludesFound: true, While: k.Access.While}
+}
+
+func (k *kind) matchesAccess(left model.Leftover) bool {
+	if k.Access.Only == nil && k.Access.Except == nil {
+		return true
+	}
+	_, values, ok := readRecord(left)
+	isExcepted := k.Access.Except != nil && matches(values, k.Access.Except)
+	return ok && matches(values, k.Access.Only) && !isExcepted
+}
+
+func matches(values value.Map, choices map[string][]string) bool {
+	for property, texts := range choices {
+		if v, _ := values.At(property); !slices.Contains(texts, toText(v)) {
+			return false
+		}
+	}
+	return true
+}
+
+// decidesAccess reports whether findAccess reads a property, which the ownership record must then contain.
+func (k *kind) decidesAccess(property string) bool {
+	return k.Access.Only[property] != nil || k.Access.Except[property] != nil
+}
+
+// needAccounts adds the accounts under `uses` to the needs of r, so that they keep their login.
+func (r *resource) needAccounts(b *model.Body) {
+	for _, property := range slices.Sorted(maps.Keys(r.Access.Uses)) {
+		account := &resource{kind: r.kind, Instance: program.Instance{Name: r.textOf(property), Values: r.Values}}
+		if account.Name != "" && !r.Absent {
+			need := model.Object{Kind: program.KindOf(r.Access.Uses[property]), Name: account.identify().Name}
+			b.Footprint.Needs = append(b.Footprint.Needs, need)
+		}
+	}
+}
+
+// closeAccount implements model.Type.Close. It runs `set` with only the identity and the values under `close`, so every
+// other property stays as it is.
+func (k *kind) closeAccount(left model.Leftover) model.Spec {
+	stored, values, ok := readRecord(left)
+	if !ok || !slices.Equal(stored.Identity, k.Identity) {
+		return nil
+	}
+	values = slices.DeleteFunc(values, func(e value.Entry) bool { return !slices.Contains(k.Identity, e.Key) })
+	r := &resource{
+		kind: k, object: left.Object, sensitive: stored.Sensitive,
+		Instance: program.Instance{Name: stored.Name, Values: values, RunAs: stored.RunAs},
+	}
+	for _, name := range slices.Sorted(maps.Keys(k.Access.Close)) {
+		r.assignAll(state{name: {k.Access.Close[name]}})
+	}
+	return r.drive(r.compareClosed)
+}
+
+// compareClosed returns the change that ends the login. If the account cannot be read, it counts as open and the step does
+// not fail, because the server may have left the manifest too.
+func (r *resource) compareClosed(ctx context.Context, ask model.Ask) (*kit.Change, error) {
+	have, err := r.get(ctx, ask)
+	if err == nil && !have.isPresent() {
+		return &kit.Change{}, nil
+	}
+	var c *change
+	if err == nil {
+		c, err = r.findChange(have)
+	}
+	if err != nil {
+		unread := &kit.Change{}
+		unread.Login = model.LoginState{LetsIn: !ask.Preview, Exempt: err.Error()}
+		return unread, nil //nolint:nilerr // the run reports it as unmet
+	}
+	c.Login = model.LoginState{IsClosed: c.Action == model.NoAction, LetsIn: c.Action != model.NoAction}
+	c.Reversal = r.reverse(c, have, ask)
+	for i := 0; c.Reversal != nil && i < len(c.Reversal.Subjects); i++ { // a rollback treats it like a person's account
+		c.Reversal.Subjects[i].IsGate, c.Reversal.Subjects[i].Account = true, r.object.String()
+	}
+	c.Make = func(ctx context.Context, stage model.Stage, effect *model.Effect) error {
+		return r.converge(ctx, stage, effect, c)
+	}
+	return &c.Change, nil
+}
+
+// compareReopened is compareFormer for the rollback of closeAccount.
+func (r *resource) compareReopened(ctx context.Context, ask model.Ask) (*kit.Change, error) {
+	c, err := r.compareFormer(ctx, ask)
+	if err == nil && c.Action != model.NoAction {
+		c.Reentries = []model.Reentry{{Account: r.object.String()}}
+	}
+	return c, err
+}
