@@ -32,6 +32,7 @@ type call struct {
 	Sensitive bool            `json:"sensitive,omitempty"`
 	Spared    []string        `json:"spared,omitempty"`
 	Held      []string        `json:"held,omitempty"`  // resource.onceSecret
+	Items     []string        `json:"items,omitempty"` // resource.storedItems
 	Proof     string          `json:"proof,omitempty"` // the ownership record from before the run
 }
 
@@ -40,6 +41,7 @@ func (r *resource) encode(proof string) string {
 	text, _ := json.Marshal(call{ // all fields can be marshaled
 		Folder: r.folderName(), Name: r.Name, Absent: r.Absent, Values: json.RawMessage(value.JSON(r.Values)), RunAs: r.RunAs,
 		Owns: r.Owns, Timeout: int64(r.timeout), Sensitive: r.sensitive, Spared: r.spared, Held: r.onceSecret, Proof: proof,
+		Items: r.storedItems,
 	})
 	return string(text)
 }

@@ -13,7 +13,7 @@ const unsetSecret = "not-stored-by-settle"
 func (r *resource) withoutNeedlessSecrets(former *resource, have state) *resource {
 	stored := &resource{
 		kind: r.kind, Instance: r.Instance, timeout: r.timeout, sensitive: r.sensitive,
-		onceSecret: r.onceSecret, spared: r.spared,
+		onceSecret: r.onceSecret, spared: r.spared, storedItems: r.storedItems,
 	}
 	stored.Values = slices.Clone(r.Values)
 	isLibrary := r.Dir == ""

@@ -134,7 +134,8 @@ func (r *Runner) decodeCall(text []byte, object model.Object, dir string) (res *
 	values, _ := readValues(c.Values) // encode wrote them, so they are valid
 	return &resource{
 		kind: k, object: object, timeout: time.Duration(c.Timeout), sensitive: c.Sensitive, spared: c.Spared, onceSecret: c.Held, isOfUndo: true,
-		Instance: program.Instance{Name: c.Name, Absent: c.Absent, Values: values, RunAs: c.RunAs, Owns: c.Owns},
+		Instance:    program.Instance{Name: c.Name, Absent: c.Absent, Values: values, RunAs: c.RunAs, Owns: c.Owns},
+		storedItems: c.Items,
 	}, c.Proof, err
 }
 
