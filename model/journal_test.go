@@ -329,7 +329,7 @@ func TestMemoryKnowsAResourceByNameAndByAlias(t *testing.T) {
 
 func TestMemoryMadeByHandAnswersToo(t *testing.T) {
 	t.Parallel()
-	m := Memory{Owed: []OwedRefresh{{"exec#s", "exec#p", "1", false, false}}}
+	m := Memory{Owed: []OwedRefresh{{"exec#s", "exec#p", "1", false, false, ""}}}
 	if got := m.OwedTo(named("s", "")); len(got) != 1 {
 		t.Errorf("owed %v, want one", got)
 	}
@@ -339,7 +339,7 @@ func TestOrphans(t *testing.T) {
 	t.Parallel()
 	m := Replay([]Record{begin("1 p exec#here exec#gone exec#renamed"), end("1 p changed")})
 	manifest := &Manifest{Resources: []Resource{*named("here", ""), *named("new", "renamed")}}
-	want := []OwedRefresh{{"exec#gone", "p", "1", false, false}}
+	want := []OwedRefresh{{"exec#gone", "p", "1", false, false, ""}}
 	if d := cmp.Diff(want, m.OrphanedRefreshes(manifest)); d != "" {
 		t.Errorf("orphans (-want +got):\n%s", d)
 	}
