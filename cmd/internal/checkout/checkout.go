@@ -82,12 +82,21 @@ func (c *Dir) HasChanges(ctx context.Context, commit string) model.Certainty {
 	return model.No
 }
 
-// FindEdit returns the name of a modified or untracked file in the directory, or "".
-func (c *Dir) FindEdit(ctx context.Context) string {
-	out, _ := c.repository.Run(ctx, "--no-optional-locks", "status", "--porcelain", "-z", "--untracked-files=normal", "--", ".") // on error, report no edit
-	first, _, _ := strings.Cut(string(out), "\x00")
-	name := first[min(len(first), len("XY ")):]
-	return strings.TrimPrefix(name, c.Prefix)
+// Edit is a file with uncommitted changes.
+type Edit struct {
+	File      string `json:"file"` // "" if there is none
+	IsTracked bool   `json:"tracked,omitempty"`
+}
+
+// FindEdit returns a modified file in the directory or, if there is none, an untracked file.
+func (c *Dir) FindEdit(ctx context.Context) Edit {
+	out, _ := c.repository.Run(ctx, "--no-optional-locks", "status", "--porcelain", "-z", // on error, report no edit
+		"--untracked-files=normal", "--ignore-submodules=untracked", "--", ".")
+	first, _, _ := strings.Cut(string(out), "\x00") // git lists the untracked files last
+	if len(first) < len("XY ") {
+		return Edit{}
+	}
+	return Edit{File: strings.TrimPrefix(first[len("XY "):], c.Prefix), IsTracked: first[0] != '?'}
 }
 
 // FindCommitTime returns when file was last committed, or the zero time if it has uncommitted changes.

@@ -254,7 +254,7 @@ func TestAHostAsksAboutTheCheckout(t *testing.T) {
 	if got := v.Answer(wire.Question{Commit: v.Checkout.Commit}); got.HasCommit != model.Yes {
 		t.Errorf("its own commit %q: got %v", v.Checkout.Commit, got.HasCommit)
 	}
-	if got := v.Answer(wire.Question{Edit: true}).EditedFile; got != "settle.yaml" {
-		t.Errorf("the edited file is %q", got)
+	if got := v.Answer(wire.Question{Edit: true}).Edited; got.File != "settle.yaml" || !got.IsTracked {
+		t.Errorf("the edit is %+v", got)
 	}
 }

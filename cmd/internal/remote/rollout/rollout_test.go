@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/settle-cm/settle/cmd/internal/checkout"
 	"github.com/settle-cm/settle/cmd/internal/encrypted/vault"
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/remote/client"
@@ -163,7 +164,7 @@ func TestRunOfACommand(t *testing.T) {
 
 func TestQuestionsAboutOtherMachines(t *testing.T) {
 	mark := wire.Question{Mark: "m", Hosts: []string{"db1"}}
-	answer := func(wire.Question) wire.Answer { return wire.Answer{EditedFile: "a"} }
+	answer := func(wire.Question) wire.Answer { return wire.Answer{Edited: checkout.Edit{File: "a"}} }
 	for _, c := range []struct {
 		name      string
 		q         wire.Question
@@ -182,7 +183,7 @@ func TestQuestionsAboutOtherMachines(t *testing.T) {
 			r := newRun(t, "web1")
 			r.FindLogin = c.findLogin
 			got := r.answerMarks(t.Context(), c.answer)(c.q)
-			if got.IsElsewhere || got.EditedFile != c.edited {
+			if got.IsElsewhere || got.Edited.File != c.edited {
 				t.Errorf("got %+v", got)
 			}
 			if logins := readWords(r, "logins"); logins != c.logins {

@@ -250,7 +250,7 @@ func (g *Guest) HasCommit(commit string) model.Certainty {
 }
 
 // FindEdit queries the controller for a file with uncommitted changes.
-func (g *Guest) FindEdit() string { return g.ask(wire.Question{Edit: true}).EditedFile }
+func (g *Guest) FindEdit() checkout.Edit { return g.ask(wire.Question{Edit: true}).Edited }
 
 // SumInputs queries the controller for the digests of the commands' inputs in its checkout. Without a reply, it returns none.
 func (g *Guest) SumInputs() checkout.Sums {

@@ -53,7 +53,7 @@ type Answer struct {
 	HasCommit   model.Certainty `json:"has_commit,omitempty"`
 	IsElsewhere bool            `json:"elsewhere,omitempty"`
 	Names       []string        `json:"names,omitempty"` // see Machine.Names
-	EditedFile  string          `json:"edited_file,omitempty"`
+	Edited      checkout.Edit   `json:"edited,omitzero"`
 
 	InputSums checkout.Sums `json:"input_sums,omitzero"`
 }

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/settle-cm/settle/cmd/internal/checkout"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -56,10 +57,12 @@ func besideWeb1(names ...string) edit {
 	}
 }
 
+var modified = checkout.Edit{File: "base.yaml", IsTracked: true}
+
 // editedAfterPull gives the checkout an edit, some days after the last pull of the host.
-func editedAfterPull(days time.Duration, file string) edit {
+func editedAfterPull(days time.Duration, found checkout.Edit) edit {
 	return func(r *Run) {
-		r.Visit.PulledOn, r.Commit.FindEdit = r.Now.Add(-days*day), func() string { return file }
+		r.Visit.PulledOn, r.Commit.FindEdit = r.Now.Add(-days*day), func() checkout.Edit { return found }
 	}
 }
 
@@ -123,10 +126,13 @@ var rows = []struct {
 	{"a branch that has moved back", []edit{onHost, follow, lacking, func(r *Run) { r.Visit.IsPulled = true }}, ""},
 	{"a checkout that is behind", []edit{lacking}, "older checkout: 69"},
 	{"on purpose", []edit{lacking, older}, ""},
-	{"an edit on a host that pulls", []edit{editedAfterPull(1, "base.yaml")}, "uncommitted edit: alert"},
-	{"all is committed", []edit{editedAfterPull(1, "")}, ""},
-	{"the host pulls no more", []edit{editedAfterPull(8, "base.yaml")}, ""},
-	{"a file that a command has left in the checkout of a pull", []edit{onHost, follow, editedAfterPull(0, "log")}, ""},
+	{"an edit on a host that pulls", []edit{editedAfterPull(1, modified)}, "uncommitted edit: 69"},
+	{"the plan of that edit", []edit{editedAfterPull(1, modified), plan}, "uncommitted edit: will refuse"},
+	{"a task beside that edit", []edit{editedAfterPull(1, modified), task(false)}, "uncommitted edit: alert"},
+	{"an untracked file", []edit{editedAfterPull(1, checkout.Edit{File: "notes"})}, "uncommitted edit: alert"},
+	{"all is committed", []edit{editedAfterPull(1, checkout.Edit{})}, ""},
+	{"the host pulls no more", []edit{editedAfterPull(8, modified)}, ""},
+	{"a file that a command has left in the checkout of a pull", []edit{onHost, follow, editedAfterPull(0, modified)}, ""},
 	{"another file with the name", []edit{rival}, "same name: warning"},
 	{"that has left work", []edit{rival, owing}, "same name: 73"},
 	{"a task beside that work", []edit{rival, owing, task(false)}, "same name: warning"},

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/settle-cm/settle/cmd/internal/checkout"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -29,7 +30,7 @@ func TestWhichCommitAHostRemembers(t *testing.T) {
 		pulled edit = func(r *Run) {
 			r.Visit.IsPulled = true
 			r.Visit.PulledOn = yesterday
-			r.Commit.FindEdit = func() string { return "" }
+			r.Commit.FindEdit = func() checkout.Edit { return checkout.Edit{} }
 		}
 	)
 	type memory struct {
@@ -69,7 +70,7 @@ func TestWhichCommitAHostRemembersAfterAnUndo(t *testing.T) {
 			return admit(append(edits, func(r *Run) {
 				r.ID = run
 				r.Commit.Commit = commit
-				r.Commit.FindEdit = func() string { return "" }
+				r.Commit.FindEdit = func() checkout.Edit { return checkout.Edit{} }
 				r.Visit = v
 			})).Visit
 		}
