@@ -32,7 +32,7 @@ ufw_rule: [web: {port: 8080, protocol: tcp, OWN}]
 	h.declare(t, pruning, staying)
 	h.expect(t, "settle apply", 0, "!left")
 	h.expect(t, look, 0, "!crew:x", "!ben:x", "inactive", "disabled", "!8080")
-	h.expect(t, "settle undo --yes && test -d /home/ben", 0)
+	h.expect(t, "settle undo --yes && settle undo --yes --force --only user#ben --only group#crew && test -d /home/ben", 0)
 	h.expect(t, look, 0, there...)
 
 	h.declare(t, pruning, append(found(""), "package: [old]")...)

@@ -91,7 +91,8 @@ func (m box) testLeavers(t *testing.T) {
 
 	m.Shell(t, "systemd-run --unit lea --uid lea -p Type=exec sleep 1000")
 	apply("", 1, "still runs", "user#lea (login)", "!stays open")
-	m.settle(t, "settle undo --yes"+flags, 0)
+	m.settle(t, "settle undo --yes"+flags, 1, "has only changed access", "--only 'user#lea (login)'")
+	m.settle(t, "settle undo --yes --only 'user#lea (login)'"+flags, 0)
 	apply("", 1, "stays open", "user#lea (login) since the undo")
 	m.settle(t, "settle apply --again"+flags, 1, "expired, because")
 	apply("- user: [{lea: {locked: true}}]\n", 0)

@@ -1,8 +1,11 @@
 package user_test
 
 import (
+	"encoding/json"
 	"strings"
 	"testing"
+
+	"github.com/settle-cm/settle/model"
 )
 
 const (
@@ -38,6 +41,7 @@ var undoCases = []undoCase{
 		manifest: band + "- user: [{bea: {groups: [band], only_groups: true, ssh_keys: ['" + keyB + "']}}]",
 		shows:    []string{"bea in the group sudo", "bea in the group staff", `("a@test") of bea`, "--again --only 'user#bea'"},
 	},
+	{name: "a password", manifest: band + "- user: [{bea: {password: '" + hashTwo + "'}}]", shows: []string{"the previous password of bea"}},
 	{name: "a comment", manifest: band + "- user: [{bea: {comment: other}}]", shows: []string{"!open again"}},
 	{
 		name: "a removed home", manifest: band + "- user: [{bea: {ensure: absent, remove_home: true}}]", flags: " --force", shows: []string{"it removes the files in /home/bea"},
@@ -59,7 +63,7 @@ var undoCases = []undoCase{
 	{
 		name: "the caller's new key", manifest: band + "- user: [{bea: {ssh_keys: ['" + keyB + "']}}]",
 		prefix: "SUDO_USER=bea", shows: []string{"would lose a key"},
-		after: "grep b@test ~bea/.ssh/authorized_keys; SUDO_USER=bea /share/settle undo --yes --force" + inUndo + "; grep a@test ~bea/.ssh/authorized_keys",
+		after: "grep b@test ~bea/.ssh/authorized_keys; SUDO_USER=bea /share/settle undo --yes --force --only bea" + inUndo + "; grep a@test ~bea/.ssh/authorized_keys",
 	},
 	{
 		// An undo judges sshd's former AllowGroups and DenyGroups with the groups that it gives back to the caller.
@@ -101,6 +105,7 @@ func (m box) testUndo(t *testing.T) {
 				t.Fatal("the apply has changed nothing")
 			}
 			shows := append([]string{"!$6$", "!$5$"}, c.shows...)
+			c.flags += m.selectKeptAccess(t, c.prefix+" settle undo --dry-run -o json"+c.flags+inUndo)
 			m.settle(t, c.prefix+" settle undo -v --dry-run"+c.flags+inUndo, 0, shows...)
 			m.settle(t, c.prefix+" settle undo -v --yes"+c.flags+inUndo, c.code, shows...)
 			if c.after != "" {
@@ -110,6 +115,21 @@ func (m box) testUndo(t *testing.T) {
 			}
 		})
 	}
+}
+
+// selectKeptAccess returns the flags that roll back the whole run if the plan of its undo keeps changes of access, or "".
+func (m box) selectKeptAccess(t *testing.T, plan string) (flags string) {
+	t.Helper()
+	var report model.Report
+	if err := json.Unmarshal([]byte(m.Shell(t, "export PATH=/share:$PATH; "+plan+" 2>/dev/null || true")), &report); err != nil {
+		t.Fatal(err)
+	}
+	for _, s := range report.Undo.Stayed {
+		if s.NeedsOnly {
+			flags += " --only '" + s.ID + "'"
+		}
+	}
+	return flags
 }
 
 func (m box) testLostSudo(t *testing.T) {

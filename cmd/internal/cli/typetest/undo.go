@@ -11,6 +11,7 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/providers/posix"
 )
 
 // change is an apply that can be rolled back.
@@ -92,23 +93,43 @@ func (p *Place) undo(script string) {
 	p.Settle(exit.OK, "apply --again --undo manual"+last.flags)
 }
 
-// runUndo runs `settle undo`, and returns the changes that were not rolled back. It ignores the exit code, which is 1 if an
-// irreversible change blocked the rollback of others.
-func (p *Place) runUndo() []model.Stayed {
-	out, code := p.Run(p.Command + " undo --yes --output json >report.json")
+// runUndo rolls back the last run, including its changes of access, and returns the changes that were not rolled back.
+func (p *Place) runUndo() (stayed []model.Stayed) {
+	first := p.callUndo("")
+	var flags []string
+	for _, s := range first.Undo.Stayed {
+		if s.NeedsOnly {
+			flags = append(flags, "--only", s.ID)
+		} else {
+			stayed = append(stayed, s)
+		}
+	}
+	if flags == nil {
+		return stayed
+	}
+	if len(first.Resources) > 0 { // the first undo has finished with the run
+		flags = append(flags, "--force")
+	}
+	return append(stayed, p.callUndo(" "+posix.Join(flags)).Undo.Stayed...)
+}
+
+// callUndo runs `settle undo`, and returns its report. It ignores the exit code, which is 1 if an irreversible change blocked
+// the rollback of others.
+func (p *Place) callUndo(flags string) *model.Report {
+	out, code := p.Run(p.Command + " undo --yes --output json" + flags + " >report.json")
 	text, _ := os.ReadFile(filepath.Join(p.Outside, "report.json")) // a missing file fails as invalid JSON below
 	p.Output.Write(text)
 	var report model.Report
 	if err := json.Unmarshal(text, &report); err != nil || report.Undo == nil {
 		p.fail("settle undo exits %d, and has taken back no run:\n%s%s", code, out, text)
-		return nil
+		return &model.Report{Undo: &model.UndoReport{}}
 	}
 	for i := range report.Resources {
 		if r := &report.Resources[i]; r.Status == model.Failed {
 			p.fail("the undo of %s fails: %s\n%s", r.ID, r.Reason, r.Output)
 		}
 	}
-	return report.Undo.Stayed
+	return &report
 }
 
 // compareUndone compares a resource's plan before the change with its plan after the undo. They must be equal only if

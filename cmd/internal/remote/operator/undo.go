@@ -27,10 +27,16 @@ func (c *Command) keepLastRollout(ctx context.Context, r *rollout.Run) *exit.Ref
 	if refused != nil {
 		return refused
 	}
+	isOfLast := func(o runinfo.HostRun) bool { return o.Undo != nil && o.Undo.Rollout.Equal(last) }
+	// A host refuses if its run has only changed access. That must not stop the rollback of the other hosts.
+	isChosen := func(o runinfo.HostRun) bool { return isOfLast(o) && o.Error == "" }
+	if slices.ContainsFunc(c.Payload.Args, isOnlyFlag().MatchString) || !slices.ContainsFunc(plans, isChosen) {
+		isChosen = isOfLast
+	}
 	var kept []hosts.Host
 	var names, left []string
 	for n, h := range r.Hosts {
-		if undo := plans[n].Undo; undo != nil && undo.Rollout.Equal(last) {
+		if isChosen(plans[n]) {
 			kept, names = append(kept, h), append(names, h.Name)
 		} else {
 			left = append(left, h.ID)
@@ -88,3 +94,5 @@ func (c *Command) planUndo(ctx context.Context, r *rollout.Run) []runinfo.HostRu
 
 // choosesSteps matches the undo flags that do not affect which run is rolled back.
 var choosesSteps = model.Pattern(`^--(yes|dry-run|only)(=|$)`)
+
+var isOnlyFlag = model.Pattern(`^--only(=|$)`)

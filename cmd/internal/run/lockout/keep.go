@@ -44,6 +44,9 @@ func RuleOnUndo(s undo.LoginPolicyInput) undo.Rulings {
 }
 
 func (u *rollback) explainKept(n int) string {
+	if u.Order.KeepsAccess && isAccess(u.Changes[n]) {
+		return "access has ended, so changes of access are rolled back only with --only"
+	}
 	if !u.Order.IsAutomatic {
 		return ""
 	}
@@ -53,6 +56,18 @@ func (u *rollback) explainKept(n int) string {
 		}
 	}
 	return ""
+}
+
+// isAccess reports whether c decides who may log in or become root. The firewall and the other settings of sshd do not
+// count.
+func isAccess(c undo.Change) bool {
+	switch layer := tested.FindLayer(c.Subject); {
+	case layer == tested.LayerAccounts, layer == tested.LayerKeys:
+		return true
+	case layer == tested.LayerLogin && c.Subject.Kind == model.ObjectPackage: // a new admin may need sudo
+		return c.WasAbsent
+	}
+	return model.FindGrantor(c.Subject.Name) == "sudo" || guessed.ChangesAdmission(c)
 }
 
 const leavesAccessOf = "an automatic undo does not change the access of "

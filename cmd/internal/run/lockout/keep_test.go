@@ -65,6 +65,37 @@ func TestWhatAnAutomaticUndoKeeps(t *testing.T) {
 	}
 }
 
+func TestWhatCountsAsAccess(t *testing.T) {
+	withRule := func(g model.Grant) undo.Change {
+		c := sshdFile
+		c.Present = []model.Grant{g}
+		return c
+	}
+	object := func(kind, name string, wasAbsent bool) undo.Change {
+		return undo.Change{Subject: model.Subject{Object: model.Object{Kind: kind, Name: name}, IsGate: true}, WasAbsent: wasAbsent}
+	}
+	for _, c := range []struct {
+		name   string
+		change undo.Change
+		isKept bool
+	}{
+		{"keys", keysOfAna, true},
+		{"sudoers", sudoers, true},
+		{"a group", object(model.ObjectGroup, "ops", true), true},
+		{"the installation of sudo", object(model.ObjectPackage, "sudo", true), true},
+		{"the removal of sudo", object(model.ObjectPackage, "sudo", false), false},
+		{"AllowGroups", withRule(model.Grant{Program: "sshd", Rule: " AllowGroups ops"}), true},
+		{"DenyUsers", withRule(model.Grant{Program: "sshd", User: "ben", Rule: "ben DenyUsers", Denies: true}), true},
+		{"the port of sshd", withRule(model.Grant{Program: "sshd", Rule: " Port 2"}), false},
+		{"the firewall", firewall, false},
+		{"a command", command, false},
+		{"another file", motd, false},
+	} {
+		input := undo.LoginPolicyInput{Order: undo.Order{KeepsAccess: true}, Changes: []undo.Change{c.change}}
+		expect(t, c.name+" is kept", lockout.RuleOnUndo(input).Changes[0].KeepReason != "", c.isKept)
+	}
+}
+
 func TestWhatIgnoresPinsAndWhatIsNamedInTheReport(t *testing.T) {
 	newSudoers, layer := sudoers, undo.Order{Layer: tested.LayerRest}
 	newSudoers.WasAbsent = true

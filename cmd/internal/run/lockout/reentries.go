@@ -9,10 +9,32 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/run/scope"
 	"github.com/settle-cm/settle/cmd/internal/run/undo"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/providers/posix"
 )
 
-// Unlike an automatic rollback, `settle undo` restores revoked access, so that it can bring back an admin who was removed
-// by mistake.
+// `settle undo --only` restores revoked access, so that it can bring back an admin who was removed by mistake.
+
+// ReportKeptAccess names the revoked access that `settle undo` does not restore, and the command that would.
+func ReportKeptAccess(run *scope.Run, kept undo.KeptAccess) {
+	if kept.Reentries == nil {
+		return
+	}
+	command := "settle undo --force " // without --force, the next undo takes the run before
+	if run.IsPlan {
+		command = "settle undo "
+	}
+	run.Alert("access that has ended stays closed: "+strings.Join(nameReentries(kept.Reentries), ", "),
+		"to open it again, revert the edit and apply, or run "+command+SpellOnly(kept.IDs))
+}
+
+// SpellOnly returns the flags that select the resources ids, quoted for a shell.
+func SpellOnly(ids []string) string {
+	var flags []string
+	for _, id := range ids {
+		flags = append(flags, "--only", id)
+	}
+	return posix.Join(flags)
+}
 
 // ReportRestoredAccess warns about the access that `settle undo` restores. It also stores the restored ssh keys, so that the
 // `others` test can flag them.
@@ -58,6 +80,8 @@ func nameReentry(way model.Reentry) string {
 		return fmt.Sprintf("the key %s (%.60q) of %s", way.Key, way.Comment, way.Account)
 	case way.Key != "":
 		return "the key " + way.Key + " of " + way.Account
+	case way.IsPassword:
+		return "the previous password of " + way.Account
 	case way.Group != "":
 		return way.Account + " in the group " + way.Group
 	case way.File != "":

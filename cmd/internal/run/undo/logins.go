@@ -27,7 +27,8 @@ type Change struct {
 	Owners      []string // ids of all resources that changed it
 	Subscribers []string // ids of their subscribers
 
-	// The remaining fields are set only if Order.UsesHeuristics, and only for a readable sudo or ssh server file.
+	// The remaining fields are set only if Order.UsesHeuristics or Order.KeepsAccess, and only for a readable sudo or ssh
+	// server file.
 	Former, Present    []model.Grant
 	RefreshesRegressed bool // a regressed service subscribes to the file
 }
@@ -63,7 +64,7 @@ func (r *Record) ListChanges() []Change {
 
 func (c *choice) askLoginPolicy(ctx context.Context, policy LoginPolicy) {
 	changes := c.record.ListChanges()
-	if c.order.UsesHeuristics() {
+	if c.order.UsesHeuristics() || c.order.KeepsAccess {
 		for n := range changes {
 			c.addGrants(ctx, n, &changes[n])
 		}

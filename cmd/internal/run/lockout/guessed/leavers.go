@@ -153,6 +153,12 @@ func (e *edit) mayBeOnlyWayIn(order undo.Order) bool {
 	return slices.ContainsFunc(e.given, admits)
 }
 
+// ChangesAdmission reports whether change adds or removes a rule of sshd that allows or denies users or groups.
+func ChangesAdmission(change undo.Change) bool {
+	e := compareGrants(change)
+	return slices.ContainsFunc(slices.Concat(e.taken, e.given), func(g model.Grant) bool { return g.Denies || admits(g) })
+}
+
 var admittingRule = model.Pattern(`(?i)^\S* Allow(Users|Groups)\b`)
 
 // admits reports whether g is a rule that admits a user, as opposed to a setting.

@@ -1,0 +1,54 @@
+package undo
+
+import (
+	"context"
+	"slices"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// `settle undo` restores revoked access only with --only. If the rollback of a whole run would restore any, all of that
+// run's changes of access are kept, because a new admin may have replaced the removed admin. For the same reason, they
+// are kept in the rollback of each earlier run too.
+
+// KeptAccess describes the changes of access that `settle undo` excludes from the rollback of a run.
+type KeptAccess struct {
+	IDs       []string  // the resources that made them; nil if nothing is excluded
+	Reentries []Reentry // the access that their rollback would restore
+	// Alone is the report of the remaining rollback if that has nothing to restore, even with --force. Otherwise it is nil.
+	Alone *model.UndoReport
+}
+
+// ReviewAccess plans the manual rollback of all of r, and returns the changes that need Order.KeepsAccess.
+func ReviewAccess(ctx context.Context, r *Record, isForced bool, opts Options) (kept KeptAccess) {
+	if !slices.ContainsFunc(r.items, mayBeAccess) {
+		return kept
+	}
+	opts.Journal, opts.Watch = nil, nil
+	whole, _ := Run(ctx, r, Order{Force: isForced}, opts) // the rollback itself reports errors
+	if whole.Reentries == nil && !r.precedesKeptAccess {
+		return kept
+	}
+	rest, _ := Run(ctx, r, Order{Force: isForced, KeepsAccess: true}, opts)
+	kept.Reentries = whole.Reentries
+	for _, s := range rest.Report.Stayed {
+		isDue := func(o model.Result) bool { return o.ID == s.ID && HasWork(o) }
+		if s.NeedsOnly && slices.ContainsFunc(whole.Results, isDue) {
+			kept.IDs = append(kept.IDs, s.ID)
+		}
+	}
+	kept.IDs = slices.Compact(slices.Sorted(slices.Values(kept.IDs)))
+	needsForce := slices.ContainsFunc(rest.Report.Stayed, func(s model.Stayed) bool { return s.NeedsForce })
+	if kept.IDs != nil && !needsForce && !slices.ContainsFunc(rest.Results, HasWork) {
+		kept.Alone = rest.Report
+	}
+	return kept
+}
+
+// mayBeAccess saves the additional plans for a run that has changed nothing related to logins.
+func mayBeAccess(it *item) bool {
+	return model.FindGrantor(it.Name) != "" || it.IsGate && it.Kind != model.ObjectCommand
+}
+
+// HasWork reports whether a step of a rollback has restored something or tried to, or would.
+func HasWork(o model.Result) bool { return o.Keep == "" && o.Status != model.Stable }

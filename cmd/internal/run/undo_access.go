@@ -1,0 +1,53 @@
+package run
+
+import (
+	"context"
+
+	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/run/lockout"
+	"github.com/settle-cm/settle/cmd/internal/run/undo"
+)
+
+// keepAccess sets q.KeepsAccess if the rollback of record must leave access alone. If nothing else is left to roll back,
+// it refuses, so that the record stays the next in line and --only finds it.
+func (r *run) keepAccess(ctx context.Context, record *undo.Record, q *UndoRequest) (*undo.Record, *exit.Refusal) {
+	if q.IsAutomatic || q.Only != nil {
+		return record, nil
+	}
+	q.kept = undo.ReviewAccess(ctx, record, q.Force, r.newReviewOptions())
+	q.KeepsAccess = q.kept.IDs != nil
+	if q.kept.Alone == nil {
+		return record, nil
+	}
+	r.l.Report.Undo = q.kept.Alone // the controller reads the run's rollout from it
+	advice := "to roll that back, give " + lockout.SpellOnly(q.kept.IDs)
+	if earlier := undo.FindEarlier(ctx, record, r.newReviewOptions()); earlier != nil {
+		advice += "; to roll back the run before it instead, give --run " + earlier.Run
+	}
+	const message = "%s: run %s has only changed access, which this undo leaves alone; %s"
+	return nil, exit.Refuse(exit.Failed, message, r.l.Report.Manifest, record.Run(), advice).See("server-undo#access-that-returns")
+}
+
+// listPassedRuns returns the runs that are newer than q.Run and that keepAccess refuses. Without this, nobody could roll
+// back an earlier release without restoring the access that these runs have revoked.
+func (r *run) listPassedRuns(ctx context.Context, q *UndoRequest) (passed []string) {
+	for q.Run != "" && !q.IsAutomatic {
+		record, _ := undo.Locate(r.l.Store).FindForUndo(q.Force, q.Run, passed) // findRecord reports the error
+		if record == nil || record.Run() == q.Run {
+			break
+		}
+		if undo.ReviewAccess(ctx, record, q.Force, r.newReviewOptions()).Alone == nil {
+			break
+		}
+		passed = append(passed, record.Run())
+	}
+	return passed
+}
+
+// newReviewOptions returns the options for a plan of a rollback that is not shown.
+func (r *run) newReviewOptions() undo.Options {
+	return undo.Options{
+		RunID: r.l.Report.Run, State: r.l.Store, Memory: r.state.Memory,
+		Reversers: r.scope.NewReversers(), Logins: lockout.RuleOnUndo, Redact: r.l.Redactor.RedactPaths,
+	}
+}
