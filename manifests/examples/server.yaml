@@ -18,7 +18,6 @@ access:                                # a run that locks them all out takes its
   admins: ${keys(var.admins)}
   from: ${var.clients}
   others: ${var.others}                # a run fails if any further account gets root
-  login: true                          # a real login also finds mistakes in PAM
 resources:
   - package:
       - base: {package: [openssh-server, sudo, "${var.names[host.family].ip}", "${var.names[host.family].cron}"], recommends: false}

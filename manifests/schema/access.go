@@ -9,7 +9,7 @@ var AccessProperties = []model.Property{
 		Name: "from", Kind: model.Lines, Default: model.DefaultAccessFrom + ", which stands for the internet",
 		Meaning: "the IP addresses and networks from which the admins log in", Example: "[203.0.113.10]",
 	},
-	{Name: "login", Kind: model.Bool, Default: "false", Meaning: "also log in with a one-time key, which tests PAM, the shell and sudo", Example: "true"},
+	{Name: "login", Kind: model.Bool, Default: "true", Meaning: "log in with a one-time key, which tests PAM, the shell and sudo", Example: "false"},
 	{
 		Name: "others", Kind: model.Lines, Example: "[deploy]",
 		Meaning: "the further accounts that may become root over ssh, root itself included; with this key, even empty, settle tests that no other can",

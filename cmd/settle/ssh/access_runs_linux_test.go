@@ -18,7 +18,7 @@ var accessRuns = []struct {
 	{"an unknown admin is refused before any change", "apply admins=anna; ls /etc/site", []string{`settle.yaml:\d+:\d+: .*"anna" does not exist`, "exit 65", "No such file"}},
 	{"a first run creates its admins", "apply", []string{"2 checks passed", "exit 0", "in: ana ben$"}},
 	{"a run without a change tests nothing", "apply", []string{"1 check passed", "exit 0"}},
-	{"a plan says that PAM is not tested", "settle plan --var-file keys.yaml --var extra=pam", []string{"not see a mistake in file#pam"}},
+	{"a mistake in PAM goes back", "apply extra=pam", []string{"undone: line#pam; check:settle/access passes again", "exit 1", "in: ana ben$"}},
 	{"one lost admin fails the run, which stays", "apply allow=ana", []string{`ben from 203.0.113.10: sshd refuses`, "NOT undo", "exit 1", "in: ana$"}},
 	{"later runs only note that", "apply allow=ana site=up2; apply", []string{"^note: no access for ben", "NOT exit 1", "in: ana ben$"}},
 	{

@@ -46,7 +46,7 @@ var keyRuns = []struct {
 	},
 	{
 		"the caller can rotate a key, and takes it back only by force",
-		`export SUDO_USER=kim; KIM='groups: [sudo]'; write "$(key one b)"; settle plan --out ~/plan; settle apply --plan ~/plan; enter a || echo rotated; settle undo --yes`,
+		`export SUDO_USER=kim; KIM='groups: [sudo]'; write "$(key one b)"; settle plan --out ~/plan; settle apply --plan ~/plan; enter a || echo rotated; settle undo --yes --only one`,
 		[]string{"^rotated", "would lose a key", "in: a b$"},
 	},
 	{
@@ -66,9 +66,14 @@ var keyRuns = []struct {
 		[]string{"^undone: authorized_key#one", "check:settle/access passes again", "in: a$"},
 	},
 	{
-		"with access, the plan and the apply note the replacement of all keys",
+		"with access, the plan notes the replacement of all keys, and a timer's apply has it as unmet",
 		`TOP=$access; write "$(key one c)"; settle plan -q; echo planned; FLAGS='-q --again' run "$(key one c)"; run "$(key one a)" >/dev/null`,
-		[]string{"(?s)replaces every ssh key.*planned.*replaces every ssh key.*exit 0", "in: a$"},
+		[]string{"(?s)replaces every ssh key.*planned.*unmet/access.*replaces every ssh key.*exit 1", "in: a$"},
+	},
+	{
+		"without access, a mistake in PAM goes back too",
+		`run "$(key one a)" 'line: [pam: {path: /etc/pam.d/sshd, line: account required pam_acess.so}]'; FLAGS=--again run "$(key one a)"`,
+		[]string{"a test login of kim from 127.0.0.1 fails", "^undone: line#pam", "(?s)exit 1.*exit 0", "in: a$"},
 	},
 	{
 		"a secret key is pruned by its fingerprint",

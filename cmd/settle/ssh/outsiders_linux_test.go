@@ -9,10 +9,11 @@ import (
 // outsidersShell has run, which applies its arguments as entries of a manifest with the keys in $ACCESS, and obey,
 // which runs again with the entries that the last run has advised.
 const outsidersShell = `mkdir -p ../outsiders; cp *.key *.pub ../outsiders; cd ../outsiders
-admin() { echo "user: [$1: {shell: /bin/bash, ssh_keys: ['$(cat ${2:-$1}.key.pub)']}]"; }
+admin() { echo "user: [$1: {shell: /bin/bash, ssh_keys: ['$(cat ${2:-$1}.key.pub)', $3]}]"; }
+lasting='ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIG9/zld9jOt2a414PVXl1tLKMFPu0Br22tcx6VytiRBX' # no run replaces all keys of ana
 write() {
   printf '%s\n' "name: ${NAME:-outsiders}" 'prune: true' "access: {admins: [${ADMINS:-ana}], from: [${FROM:-203.0.113.10}], $ACCESS}" resources:
-  printf -- '- %s\n' "$(admin ana $ANA)" "$@"
+  printf -- '- %s\n' "$(admin ana "$ANA" "$lasting")" "$@"
 } >settle.yaml
 run() { write "$@"; settle apply $FLAGS >said 2>&1; code=$?; cat said; echo "exit $code"; }
 obey() { run "$@" "$(settle access -o json | sed -n 's/.*"suggestion": ".*: - \(.*\)"$/\1/p' | sed 's/\\\(.\)/\1/g' | head -1)"; }
@@ -71,7 +72,8 @@ $OFFICE -q -i ana.key root@203.0.113.1 echo root is open; ANA=; run`,
 	},
 	{
 		"settle undo names a key that returns, which is a violation until the advice closes it",
-		`ACCESS='others: []'; run "$(motd a)"; ANA=ben; run "$(motd b)"; settle undo --dry-run; settle undo --yes -q >undone 2>&1; cat undone
+		`ACCESS='others: []'; run "$(motd a)"; ANA=ben; run "$(motd b)"; both='--only ana --only /etc/motd'
+settle undo --dry-run $both; settle undo --yes -q $both >undone 2>&1; cat undone
 settle access; echo "access $?"; run "$(motd b)"; eval "$(sed -n 's/.*to close that, run //p' undone)"; enter ana || echo closed
 settle access; echo "access $?"; echo "motd $(cat /etc/motd)"; ANA=; FLAGS=-q run "$(motd a)"`,
 		[]string{
@@ -82,14 +84,15 @@ settle access; echo "access $?"; echo "motd $(cat /etc/motd)"; ANA=; FLAGS=-q ru
 	},
 	{
 		"an apply that declares such a key ends the violation, although it changes nothing",
-		`ACCESS='others: []'; ANA=ben run; ANA=; settle undo --yes; write "$(motd a)"; settle access; echo "access $?"; run "$(motd a)"; settle access; echo "access $?"`,
+		`ACCESS='others: []'; ANA=ben run; ANA=; settle undo --yes --only ana; write "$(motd a)"; settle access; echo "access $?"; run "$(motd a)"; settle access; echo "access $?"`,
 		[]string{`(?s)access 1.* ?0 changed.*exit 0.*access 0`, "in: ana$"},
 	},
 	{
 		"settle undo names a leaver and a single key, and no note advises to forget them",
 		`ACCESS='others: []'; sudo='file: [/etc/sudoers.d/carl: {content: "carl ALL=(ALL) NOPASSWD: ALL\n", mode: "0440"}]'
 single="authorized_key: [spare: {user: root, key: '$(cat eve.key.pub)'}]"; cp ben.key carl.key
-ACCESS='others: [root]' ADMINS='ana, carl' run "$(admin carl ben)" "$sudo" "$single"; ACCESS='others: [root]'; run; settle undo --yes; settle access; run
+ACCESS='others: [root]' ADMINS='ana, carl' run "$(admin carl ben)" "$sudo" "$single"; ACCESS='others: [root]'; run
+settle undo --yes --only carl --only spare --only /etc/sudoers.d/carl; settle access; run
 echo then; FLAGS=--again run; enter carl || echo closed; settle access; echo "access $?"`,
 		[]string{
 			`is open again: .*the account carl`, `is open again: .*the key SHA256:\S+ of root`, `to close that, .* run settle apply --again, .*add --prune`,
@@ -119,10 +122,6 @@ echo then; FLAGS=--again run; enter carl || echo closed; settle access; echo "ac
 	{
 		"a rule of nft is named", `ufw disable >/dev/null; nft flush ruleset; settle access; rules 'ct state established accept; tcp dport 22 accept; reject'; settle access; nft flush ruleset`,
 		[]string{"because no rule of a firewall refuses it", `through "tcp dport 22 accept" in the chain c`},
-	},
-	{
-		"an apply says that it has not tested PAM", `FLAGS=-q run 'file: [/etc/pam.d/other-service: {content: ""}]'; echo then; ACCESS='login: true' FLAGS=-q run 'file: [/etc/pam.d/other-service: {content: "#"}]'`,
-		[]string{"does not run PAM", `NOT (?s)then.*PAM`, "NOT exit 1"},
 	},
 	{
 		"the account of an image is locked only when the next login works",

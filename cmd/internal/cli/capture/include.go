@@ -181,5 +181,5 @@ func proposeAccess(admins []string) string {
 	}
 	return "# These users can log in and become root. With this key, settle tests that they still can, and that nobody else can.\n" +
 		"# If ssh is open only to some addresses, add those under from: see settle help logins.\n" +
-		"# access: {admins: [" + strings.Join(names, ", ") + "], others: [], login: true}\n"
+		"# access: {admins: [" + strings.Join(names, ", ") + "], others: []}\n"
 }

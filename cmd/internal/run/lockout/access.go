@@ -194,32 +194,6 @@ func (p *Policy) reportAccess(ctx context.Context) {
 	}
 }
 
-// notePAM warns that the access test does not cover changed or planned PAM configuration, unless `login: true` is set.
-func (p *Policy) notePAM(changed, pending []model.Resource) {
-	const advice = "write login: true under access"
-	if list := p.access.tests.List; list == nil || list.Login {
-		return
-	}
-	if ids := listOfPAM(pending); ids != nil && p.run.IsPlan {
-		p.run.Note("the test of access does not run PAM, so it will not see a mistake in "+model.ListPaths(ids), advice)
-	}
-	if ids := listOfPAM(changed); ids != nil {
-		p.run.Alert("the test of access does not run PAM, so it would not have seen a mistake in "+model.ListPaths(ids), "try a login now, and "+advice)
-	}
-}
-
-func listOfPAM(resources []model.Resource) (ids []string) {
-	isOfPAM := func(c model.Claim) bool { return c.Role != model.RoleNeeds && ofPAM().MatchString(c.Name) }
-	for n := range resources {
-		if slices.ContainsFunc(resources[n].Objects, isOfPAM) {
-			ids = append(ids, resources[n].ID())
-		}
-	}
-	return ids
-}
-
-var ofPAM = model.Pattern(`^/etc/(pam\.|security/)|^(libpam-|pam_|pam$)`)
-
 // FindUnfinishedUndoID returns the id of the run whose rollback was started but not finished, or "".
 func (p *Policy) FindUnfinishedUndoID() string { return p.access.tests.Former.Undoing }
 

@@ -2,8 +2,6 @@ package lockout_test
 
 import (
 	"context"
-	"fmt"
-	"strings"
 	"testing"
 
 	"github.com/settle-cm/settle/cmd/internal/run/undo"
@@ -123,37 +121,6 @@ func TestWhenTheTestTakesThePlaceOfTheGuesses(t *testing.T) {
 			s.admitted = c.now
 			s.undo = c.mode
 			expect(s.t, "trusted", s.start().ConfirmAccess(s.t.Context()), c.want)
-		})
-	}
-}
-
-func TestTheNoteOnPAM(t *testing.T) {
-	logsIn := &model.Access{Admins: []string{"ana"}, Login: true}
-	pam := model.Claim{Object: model.PathObject("/etc/pam.d/sshd"), Role: model.RoleOwns}
-	changed, pending := model.Result{Status: model.Changed}, model.Result{Pending: true}
-	for _, c := range []struct {
-		name   string
-		list   *model.Access
-		claim  model.Claim
-		result model.Result
-		isPlan bool
-		want   string
-	}{
-		{"an apply changes PAM", ana, pam, changed, false, "alert"},
-		{"a plan would", ana, pam, pending, true, "note"},
-		{"an apply has left the change out", ana, pam, pending, false, ""},
-		{"the test logs in", logsIn, pam, changed, false, ""},
-		{"the manifest lacks the key", nil, pam, changed, false, ""},
-		{"another file changes", ana, model.Claim{Object: model.PathObject("/etc/motd"), Role: model.RoleOwns}, changed, false, ""},
-		{"the resource only needs the file", ana, model.Claim{Object: pam.Object, Role: model.RoleNeeds}, changed, false, ""},
-	} {
-		onServer(t, c.name, func(s *server) {
-			s.list = c.list
-			s.isPlan = c.isPlan
-			resource := model.Resource{Ref: model.Ref{Type: "file", Name: "it"}, Objects: []model.Claim{c.claim}}
-			s.start().Verify(s.t.Context(), []model.Resource{resource}, []model.Result{c.result}, nil)
-			expect(s.t, "messages", s.spellLevels(), c.want)
-			expect(s.t, "it names the resource", strings.Contains(fmt.Sprint(s.run.Report().Warnings), "file#it"), c.want != "")
 		})
 	}
 }

@@ -18,11 +18,11 @@
 //
 //	access.go      when the access test runs
 //	outsiders.go   the test for access that the manifest forbids
-//	keys.go        the note on a run that replaces all ssh keys
+//	keys.go        the report of a run that replaces all ssh keys
 //	login.go       the real login of a run over ssh
 //	unread.go      configuration that sshd has not loaded yet
 //	sudoers.go     notes on sudoers errors
 //	orders.go      login-related options of a rollback
 //	keep.go        objects that a rollback must not restore
-//	reentries.go   access that `settle undo` restores
+//	reentries.go   access that `settle undo` keeps closed or restores
 package lockout

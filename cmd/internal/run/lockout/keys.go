@@ -3,9 +3,12 @@ package lockout
 import "context"
 
 // The access test cannot detect that nobody has the private key of a valid public key. So a run that replaces all keys of
-// the admins gets a note. The run does not fail, because a timer may rotate the keys on purpose.
+// the admins gets a note or, if it has no ssh connection, an unmet difference. It is not rolled back, because the previous
+// key may be stolen.
 
-// predictReplacedKeys adds that note to a plan.
+const replacesAllKeys = "this run replaces every ssh key of every admin"
+
+// predictReplacedKeys adds the note to a plan.
 func (p *Policy) predictReplacedKeys(ctx context.Context) {
 	o, planned := p.outsiders.Outsiders, p.run.Walked.Planned
 	if planned == nil || o.List == nil {
@@ -17,6 +20,16 @@ func (p *Policy) predictReplacedKeys(ctx context.Context) {
 	}
 }
 
+// reportReplacedKeys reports that an apply has replaced all keys.
+func (p *Policy) reportReplacedKeys() {
+	if p.run.Project.Guest != nil || p.machine.HasConnection() {
+		p.noteReplacedKeys()
+		return
+	}
+	p.run.AddUnmet("access", p.outsiders.List.Pos,
+		replacesAllKeys+", and cannot tell whether anybody has a new private key; log in now, and correct the key if that fails")
+}
+
 func (p *Policy) noteReplacedKeys() {
-	p.run.Alert("this run replaces every ssh key of every admin", "keep the old key in the manifest until the new one has logged in")
+	p.run.Alert(replacesAllKeys, "keep the old key in the manifest until the new one has logged in")
 }

@@ -64,11 +64,24 @@ func TestNoteOnReplacedKeys(t *testing.T) {
 			plan.Verify(s.t.Context(), nil, nil, nil)
 			expect(s.t, "the plan has the note", slices.ContainsFunc(s.run.Report().Warnings, isNote), c.want)
 
-			s.isPlan = false
+			s.isPlan, s.hasConnection = false, true
 			p := s.change(c.admins)
 			s.survey = after
 			s.finish(p)
 			expect(s.t, "the apply has the note", slices.ContainsFunc(s.run.Report().Warnings, isNote), c.want)
 		})
 	}
+}
+
+func TestReplacedKeysAreUnmetOnceWithoutAConnection(t *testing.T) {
+	onServer(t, "timer", func(s *server) {
+		s.survey, _ = keyFiles{"ana": "a"}.describe(s.t, nil)
+		s.accept(ana, "ana")
+		for _, want := range []int{1, 0} {
+			p := s.change("ana")
+			s.survey, _ = keyFiles{"ana": "x"}.describe(s.t, nil)
+			s.finish(p)
+			expect(s.t, "unmet differences", len(s.run.ListUnmet()), want)
+		}
+	})
 }

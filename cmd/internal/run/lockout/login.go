@@ -83,6 +83,7 @@ func (p *Policy) newLoginQuery() LoginQuery {
 // Guard is called before each change, after Begin. If the change can break the ssh login, Guard has the host roll back
 // should the run be killed and nobody can log in.
 func (p *Policy) Guard(ctx context.Context, checked *model.Result) {
+	p.PrepareLoginTest(ctx, checked.Reversal)
 	p.login.mu.Lock()
 	defer p.login.mu.Unlock()
 	p.login.isConfirmed, p.login.isNextTried = false, false

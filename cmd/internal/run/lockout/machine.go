@@ -19,5 +19,6 @@ func NewMachine(w resources.World) Machine {
 		FindOpenings: func(ctx context.Context, q model.OpeningQuery) model.Openings {
 			return resources.FindOpenings(ctx, w, q)
 		},
+		HasConnection: resources.HasConnection,
 	}
 }

@@ -82,7 +82,7 @@ func (p *Policy) verifyOutsiders(ctx context.Context) {
 		p.run.Alert(alert.Message, alert.Suggestion)
 	}
 	if o.HasReplacedAllKeys() {
-		p.noteReplacedKeys()
+		p.reportReplacedKeys()
 	}
 	p.run.Report().Violations = slices.Clone(o.violations)
 	p.run.Report().Violations.Redact(p.run.Redact)

@@ -19,6 +19,8 @@ type Machine struct {
 	Survey       func(ctx context.Context, admins []string) model.AccessSurvey
 	FindOpenings func(context.Context, model.OpeningQuery) model.Openings
 	AddFirewalls func([]model.Type) []model.Type // see guessed.Machine
+
+	HasConnection func() bool // whether settle was started from an ssh session
 }
 
 // Policy detects whether one run has locked anybody out, and decides what to roll back.
@@ -41,6 +43,7 @@ func New(run *scope.Run, machine Machine, login Login) *Policy {
 	p.readAccess()
 	p.Guesses = guessed.New(run, guessed.Machine{
 		AddFirewalls: machine.AddFirewalls, Reversers: run.NewReversers, HasAccount: guessed.HasAccount, RunsSSHD: sshd.IsActive,
+		TestAccess: machine.TestAccess,
 	})
 	return p
 }
@@ -99,20 +102,17 @@ func (p *Policy) VerifyLoginAfterUndo(ctx context.Context) (answers []verdict.An
 	return answers
 }
 
-// Verify runs the access test after the last change and reports it, with notes on PAM, sudoers and keys. decisions[i] is the
+// Verify runs the access test after the last change and reports it, with notes on sudoers and keys. decisions[i] is the
 // result of resources[i].
 func (p *Policy) Verify(ctx context.Context, resources []model.Resource, decisions []model.Result, answers []verdict.Answer) {
-	var changed, pending []model.Resource
+	var changed []model.Resource
 	for n := range decisions {
 		if decisions[n].Status == model.Changed {
 			changed = append(changed, resources[n])
-		} else if decisions[n].Pending {
-			pending = append(pending, resources[n])
 		}
 	}
 	p.verifyAccess(ctx)
 	p.predictReplacedKeys(ctx)
-	p.notePAM(changed, pending)
 	p.noteSudoers(ctx, changed, answers)
 }
 

@@ -45,6 +45,7 @@ type server struct {
 	undo                 model.UndoMode
 	login                lockout.Login
 	isPlan, hasNextLogin bool
+	hasConnection        bool
 
 	run      *scope.Run
 	judge    *verdict.Judge
@@ -92,7 +93,7 @@ func (s *server) describeMachine() *lockout.Machine {
 	return &lockout.Machine{
 		Access: tested.DecodeMemory(s.state.ReadAccess()), TestAccess: s.testAccess, FindOpenings: s.findOpenings,
 		Survey:       func(context.Context, []string) model.AccessSurvey { return s.survey },
-		AddFirewalls: slices.Clone[[]model.Type],
+		AddFirewalls: slices.Clone[[]model.Type], HasConnection: func() bool { return s.hasConnection },
 	}
 }
 

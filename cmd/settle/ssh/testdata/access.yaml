@@ -27,13 +27,14 @@ resources:
       - site: {path: /etc/site, content: "${var.site}"}
       - sudo: {path: /etc/sudoers.d/admins, mode: "0440", content: "${join(split(var.users, ' '), ', ')} ALL=(ALL) NOPASSWD: ALL\n"}
       - sshd: {path: /etc/ssh/sshd_config.d/10.conf, content: "AllowUsers ${var.allow}\nPort ${var.port}\n"}
-      - pam: {path: /etc/pam.d/other-service, content: "", when: var.extra == "pam"}
       - rules:
           path: /etc/nftables.conf
           content: |
             table inet site
             flush table inet site
             table inet site { chain c { type filter hook input priority 0; ip saddr ${var.open} tcp dport ${var.port} accept; reject; }; }
+  - line:
+      - pam: {path: /etc/pam.d/sshd, line: account required pam_acess.so, when: var.extra == "pam"}
   - service:
       - ssh: {subscribe: file#sshd, refresh: restart, steady: 0s}
   - exec:

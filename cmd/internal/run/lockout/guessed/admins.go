@@ -35,6 +35,7 @@ func (g *guesser) checkAdmins(ctx context.Context, p baseline, closure error) []
 	if p.hadAdmin() && !g.isWithinReach(ctx, p, users) {
 		putOutOfReach(users)
 	}
+	g.applyLoginTest(ctx, users)
 	admins := g.compareAdmins(p, users)
 	a := verdict.NewBuiltinAnswer(ctx, model.Sign{ID: model.CheckAdmin, Err: explainNoAdmin(admins), IsFinal: true})
 	a.Admins = admins

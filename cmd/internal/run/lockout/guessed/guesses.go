@@ -10,11 +10,14 @@
 //  4. The rollback restores her key, but not ben's account or his line in a shared sudoers file (leavers.go).
 //  5. If she still cannot log in, the supervisor tries the next candidate (lost.go).
 //
+// The heuristics do not read PAM, so a run that changes PAM or sshd also logs an admin in (logins.go).
+//
 // An unattended run may miss a lockout that a run over ssh detected. The undo hold, which blocks reapplying the rolled-back
 // change, is then stricter (unseen.go).
 package guessed
 
 import (
+	"context"
 	"os/user"
 	"slices"
 
@@ -27,6 +30,10 @@ import (
 // Guesses is the set of lockout heuristics used during a run. A rollback uses only [FindLeavers].
 type Guesses interface {
 	verdict.Access
+
+	// PrepareLoginTest is called before each change, from any goroutine. Before the first change of PAM or sshd, it tests
+	// whether an admin can log in. If so, the check for a remaining admin repeats that test.
+	PrepareLoginTest(ctx context.Context, change *model.Reversal)
 
 	// RecordLostAdmins records in order which admins lost access. isLastResort means that Order.Login was set to an account that
 	// the run disabled, possibly on purpose.
@@ -49,6 +56,7 @@ type Machine struct {
 	Reversers    func() map[string]model.Reverser // returns new reversers with empty caches
 	HasAccount   func(name string) bool
 	RunsSSHD     func() bool
+	TestAccess   func(context.Context, *model.Access) model.AccessRows
 }
 
 // New returns the lockout heuristics for one run.
@@ -58,6 +66,7 @@ type guesser struct {
 	run      *scope.Run
 	machine  Machine
 	firewall firewall
+	logins   loginTest
 }
 
 // isOff reports whether the `access` test replaces the heuristic check for a remaining admin. FindStrictHold ignores isOff,

@@ -11,6 +11,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/run/lockout/guessed"
 	"github.com/settle-cm/settle/cmd/internal/run/scope"
+	"github.com/settle-cm/settle/cmd/internal/run/undo"
 	"github.com/settle-cm/settle/cmd/internal/run/verdict"
 	"github.com/settle-cm/settle/model"
 )
@@ -72,6 +73,9 @@ type machine struct {
 	grants   map[string][]model.Grant // by path
 	asked    []string                 // LockOut.Reached from before the run, as the firewall has last been given it
 
+	logins string // "NAME@ADDRESS" for each login that works, with a final "?" if the test cannot tell
+	tried  int    // calls of the login test
+
 	isOverSSH, hasLogin, followsLockOut, runsSSHD bool
 }
 
@@ -92,7 +96,7 @@ func (m *machine) newGuesses() guessed.Guesses {
 	}
 	run := &scope.Run{
 		Project: &scope.Project{Loaded: &project.Loaded{Whole: &model.Manifest{}, Types: types}}, Memory: &model.Memory{},
-		HasLogin: m.hasLogin, HasLockOutHold: m.followsLockOut,
+		HasLogin: m.hasLogin, HasLockOutHold: m.followsLockOut, Undo: model.UndoAuto, Recorder: &undo.Recorder{},
 	}
 	if m.isOverSSH {
 		run.Rollout = time.Now()
@@ -105,7 +109,7 @@ func (m *machine) newGuesses() guessed.Guesses {
 			return slices.ContainsFunc(parseUsers(m.users), func(u model.Admin) bool { return u.Name == name })
 		},
 		Reversers:    func() map[string]model.Reverser { return map[string]model.Reverser{"": {Describe: describe}} },
-		AddFirewalls: slices.Clone[[]model.Type], RunsSSHD: func() bool { return m.runsSSHD },
+		AddFirewalls: slices.Clone[[]model.Type], RunsSSHD: func() bool { return m.runsSSHD }, TestAccess: m.testAccess,
 	})
 }
 

@@ -39,9 +39,10 @@ func (m *Memory) Encode() []byte {
 	return text
 }
 
-// IsEdited reports whether list differs from the stored `access` section, ignoring order.
+// IsEdited reports whether list differs from the stored `access` section, ignoring order. It also ignores
+// `login`, whose default was false in a state of settle 0.11.
 func (m *Memory) IsEdited(list *model.Access) bool {
-	if m.List == nil || m.List.Login != list.Login || m.List.OnlyFrom != list.OnlyFrom {
+	if m.List == nil || m.List.OnlyFrom != list.OnlyFrom {
 		return true
 	}
 	if (m.List.Others == nil) != (list.Others == nil) || !isSameSet(m.List.Others, list.Others) {
