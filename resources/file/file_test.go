@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"strconv"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -74,7 +75,7 @@ func one(t *testing.T, dir, properties string, act engine.Act) model.Result {
 // shown is an outcome's status, reason and warnings, with the directory named DIR.
 func shown(o *model.Result, dir string) string {
 	text := o.Status.String() + ": " + o.Reason
-	for _, warning := range o.Warnings {
+	for _, warning := range slices.Concat(o.Warnings, o.Unmet) {
 		text += " (" + warning + ")"
 	}
 	return strings.ReplaceAll(text, dir, "DIR")

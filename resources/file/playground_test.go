@@ -157,9 +157,6 @@ func (p *playground) describe(d model.Decision, err error) string {
 	for _, warning := range d.Warnings {
 		parts = append(parts, "warning: "+warning)
 	}
-	for _, text := range d.Unmet {
-		parts = append(parts, "unmet: "+text)
-	}
 	for _, note := range d.Notes {
 		parts = append(parts, "note: "+note)
 	}
