@@ -33,8 +33,8 @@ var outsiderRuns = []struct {
 		[]string{`old has left admins, and can still become root`, `NOT (?s)then.*old has`, "NOT exit 1", "in: ana old$"},
 	},
 	{
-		"an edit of access fails while a violation stands, and later runs note it", `ACCESS='others: []'; run; run; settle access; echo "access $?"`,
-		[]string{`(?s)check:settle/others +failed.*exit 1.*note: old can become root over ssh with the key.*exit 0.*violation: old.*access 1`, "NOT undo"},
+		"an edit of access fails while a violation stands, and later runs report it as unmet", `ACCESS='others: []'; run; run; settle access; echo "access $?"`,
+		[]string{`(?s)check:settle/others +failed.*exit 1.*settle/unmet/access +failed +old can become root over ssh with the key.*exit 1.*violation: old.*access 1`, "NOT undo"},
 	},
 	{"its advice closes the account", `ACCESS='others: []'; obey; run`, []string{"NOT exit 1", "NOT can become root", "in: ana$"}},
 	{
@@ -78,7 +78,7 @@ settle access; echo "access $?"; run "$(motd b)"; eval "$(sed -n 's/.*to close t
 settle access; echo "access $?"; echo "motd $(cat /etc/motd)"; ANA=; FLAGS=-q run "$(motd a)"`,
 		[]string{
 			`(?s)would be open again: the key SHA256:\S+ of ana; to close that, run settle apply --again --only 'user#ana'.*is open again: the key SHA256:\S+ of ana`,
-			`(?s)violation: settle undo has brought back the key.*access 1.*note: settle undo has brought back.*held: .*exit 1.*closed.*access 0.motd a`,
+			`(?s)violation: settle undo has brought back the key.*access 1.*settle/unmet/access +failed +settle undo has brought back.*held: .*exit 1.*closed.*access 0.motd a`,
 			`(?s)motd a.*the former key \S+ opens ana again`, "in: ana$",
 		},
 	},
@@ -103,7 +103,7 @@ echo then; FLAGS=--again run; enter carl || echo closed; settle access; echo "ac
 	{
 		"a removed key that another file still has is named once",
 		`cp ana.key.pub ~ana/.ssh/authorized_keys2; ANA=ben; FLAGS='-q --again'; run; FLAGS=-q; echo then; run "$(motd c)"; rm ~ana/.ssh/authorized_keys2; ANA=; run`,
-		[]string{`the removed key \S+ still opens ana: it is also in /home/ana/.ssh/authorized_keys2`, `NOT (?s)then.*still opens`, "NOT exit 1", "in: ana$"},
+		[]string{`the removed key \S+ still opens ana: it is also in /home/ana/.ssh/authorized_keys2`, `NOT (?s)then.*still opens`, `(?s)then.*settle/unmet/user#ana.*exit 1`, "in: ana$"},
 	},
 	{
 		"without only_from, a narrowed rule beside an open one is said once",

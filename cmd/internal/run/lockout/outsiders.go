@@ -89,13 +89,16 @@ func (p *Policy) verifyOutsiders(ctx context.Context) {
 }
 
 // reportViolations reports violations as one passed or failed health check. The check is omitted if all violations are only
-// notes.
+// unmet or unconfirmed.
 func (p *Policy) reportViolations(id string, violations model.Openings, began time.Time) {
 	var failures []string
 	for _, v := range violations {
-		if p.outsiders.Fails(v) {
+		switch {
+		case p.outsiders.Fails(v):
 			failures = append(failures, v.Reason+"; "+v.Suggestion)
-		} else {
+		case v.IsOpen(): // the run has not caused it
+			p.run.AddUnmet("access", p.outsiders.List.Pos, v.Reason+"; "+v.Suggestion)
+		default:
 			p.run.Note(v.Reason, v.Suggestion)
 		}
 	}

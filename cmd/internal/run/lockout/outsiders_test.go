@@ -25,7 +25,7 @@ func TestWhatARunSaysOfOutsiders(t *testing.T) {
 	}{
 		{"no further account becomes root", noOthers, noOthers, "ana", "ana", nil, "access passed, others passed", "", 0},
 		{"the run lets one in", noOthers, noOthers, "ana", "ana eve", nil, "access passed, others failed", "", 1},
-		{"the check is left out while it has only notes", noOthers, noOthers, "ana eve", "ana eve", nil, "access passed", "note", 1},
+		{"the check is left out while it is only unmet", noOthers, noOthers, "ana eve", "ana eve", nil, "access passed", "", 1},
 		{"an edit of access fails while a violation stands", ana, noOthers, "ana eve", "ana eve", nil, "access passed, others failed", "", 1},
 		{"without others, no account is tested", ana, ana, "ana", "ana eve", nil, "access passed", "", 0},
 		{"but for a name that the run takes from admins", anaAndBen, ana, "ana ben", "ana ben", nil, "access passed", "alert", 0},
@@ -58,6 +58,7 @@ func TestWhenARunWithoutAChangeTestsOutsiders(t *testing.T) {
 			s.admitted = "ana eve"
 			s.finish(s.start())
 			expect(s.t, "violations", len(s.run.Report().Violations), c.violations)
+			expect(s.t, "unmet", len(s.run.ListUnmet()), c.violations)
 		})
 	}
 }
