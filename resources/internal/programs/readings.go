@@ -42,7 +42,7 @@ func (r *resource) addReadings(c *change, have state, ask model.Ask) {
 		markers = append(markers, stateAlerted)
 	}
 	if len(markers) > 0 || wasAlerted || len(r.storedItems) > 0 {
-		c.LastState = cmp.Or(joinWords(strings.Fields(secrets), markers), stateCalm)
+		c.LastState = cmp.Or(strings.Join(append(strings.Fields(secrets), markers...), " "), stateCalm)
 	}
 }
 
