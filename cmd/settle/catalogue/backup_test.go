@@ -14,11 +14,23 @@ const sql = "cd /; runuser -u postgres -- psql -At shop -c "
 // exampleID stands for the reader's snapshot in backups.md.
 const exampleID = "4f2a9c1e"
 
+// The volume in backups.md, and the directory that stands in for it.
+const (
+	exampleVolume = "source: LABEL=backup, options: nofail"
+	sharedVolume  = "source: /share/volume, options: bind"
+)
+
+// readBackups returns backups.md up to a text, for a server that has the directory /share/volume.
+func readBackups(t *testing.T, end string) string {
+	t.Helper()
+	return upTo(t, readGuide(t, "backups.md", exampleVolume, sharedVolume), end)
+}
+
 // readSection returns a section of backups.md, with the id of the reader's snapshot.
 func readSection(t *testing.T, heading, id string) string {
 	t.Helper()
 	_, rest, _ := strings.Cut(readGuide(t, "backups.md", exampleID, id), "\n## "+heading+"\n")
-	return upTo(t, rest, "\n## ")
+	return upTo(t, rest+"\n## ", "\n## ")
 }
 
 // findSnapshot returns the id of the oldest snapshot.
@@ -41,16 +53,21 @@ func (r rental) backUp(t *testing.T) {
 	page := upTo(t, readGuide(t, "application.md", ".venv/bin/python ", "python3 ", " postgres site", " postgres"), "$ settle plan")
 	page = regexp.MustCompile(`(?m)^ +(.*venv|build_environment:|- site:|- shop.example.org:).*\n`).ReplaceAllString(page, "")
 	r.laptop.follow(t, page+"```", nil)
-	r.laptop.follow(t, upTo(t, readGuide(t, "backups.md"), "## One file"), func(command string) {
+	r.server.Shell(t, "mkdir /share/volume")
+	r.laptop.follow(t, readBackups(t, "## If a backup fails"), func(command string) {
 		if strings.Contains(command, "systemctl start") {
 			r.server.expect(t, `echo logo >/srv/upload; runuser -u shop -- sh -c 'echo photo >/var/lib/app-shop/media/upload'
 `+sql+`"SET ROLE shop; CREATE TABLE orders (item text); INSERT INTO orders VALUES ('three pears')"`, 0)
-			r.server.expect(t, "/usr/local/sbin/job-backup-main", 1, "the repository is on the root file system")
-			r.server.expect(t, "mkdir /mnt/backup /share/volume; mount --bind /share/volume /mnt/backup", 0)
 		}
 	})
 	r.laptop.follow(t, readSection(t, "One file, or a drill", r.server.findSnapshot(t)), nil)
 	r.server.expect(t, "stat -c %a /etc/default/restic-main; ls /var/lib/backup-main", 0, "600", "!dumps")
+}
+
+func (r rental) changePassword(t *testing.T) {
+	t.Helper()
+	key := regexp.MustCompile(`\*(\w{8}) `).FindStringSubmatch(r.server.Shell(t, "/usr/local/sbin/restic-main key list"))[1]
+	r.laptop.follow(t, strings.ReplaceAll(readSection(t, "Change the password", exampleID), "7c1d05b3", key), nil)
 }
 
 // loseServer destroys the server after a second release, and brings the backup of the first to the spare.
@@ -71,7 +88,7 @@ func (r rental) loseServer(t *testing.T) {
 
 	r.laptop.follow(t, readSection(t, "A lost server", id), func(command string) {
 		if command == "settle run -- restore-main\n" { // the empty server makes the newest snapshot
-			r.server.Shell(t, "mkdir /mnt/backup; mount --bind /share/volume /mnt/backup; systemctl start job-backup-main")
+			r.server.Shell(t, "systemctl start job-backup-main")
 		}
 	})
 	r.server.expect(t, `cat /srv/upload /var/lib/app-shop/media/upload; stat -c %U:%G /var/lib/app-shop/media/upload
@@ -84,10 +101,13 @@ func (r rental) loseServer(t *testing.T) {
 
 func (r rental) failDump(t *testing.T) {
 	t.Helper()
-	r.server.expect(t, "runuser -u postgres -- dropdb shop; /usr/local/sbin/job-backup-main", 1, "a dump has failed or is empty: postgres-shop.dump")
+	r.server.expect(t, sql+`"ALTER DATABASE shop SET session_preload_libraries = missing"; /usr/local/sbin/job-backup-main`, 1,
+		"a dump has failed or is empty: postgres-shop.dump")
+	r.server.Shell(t, "cd /; runuser -u postgres -- dropdb shop")
 	r.server.expect(t, "/usr/local/sbin/restic-main ls latest --tag incomplete", 0, "/srv/upload", "postgres-globals.sql", "!postgres-shop.dump")
 	r.server.expect(t, `echo 'none /mnt/backup/restic tmpfs defaults' >>/etc/fstab; /usr/local/sbin/job-backup-main || sed -i '$d' /etc/fstab`, 0, "the volume of the repository")
-	r.server.expect(t, "mv /mnt/backup/restic /mnt/backup/away; systemctl start job-backup-main", 1)
+	r.server.Shell(t, "mv /mnt/backup/restic /mnt/backup/away")
+	r.laptop.follow(t, readSection(t, "If a backup fails", exampleID), nil)
 	r.server.expect(t, round+"round; round; touch /var/lib/settle-job/backup-main/success", 0,
 		"POST server.example.org: the job backup-main has failed (the repository cannot be opened), and last succeeded on",
 		"[alert:job#backup#main/backup-main/due]\n", "sudo /var/lib/settle-ssh/settle check --name server")
@@ -144,7 +164,7 @@ sqlite3 /srv/volume/other.db 'CREATE TABLE a (b)'; chown nobody /srv/app/app.db;
 systemd-run -q --unit writer sh -c "yes 'UPDATE notes SET rowid = -rowid WHERE rowid % 50 = 0;' | nice sqlite3 -cmd '.timeout 60000' /srv/app/app.db"
 `+backUp+"\nsystemctl stop writer"+restic+`restore latest --target restored; ls -A restored/srv/app
 cd restored/var/lib/backup-data/dumps; cat word; stat -c %U sqlite-*; sqlite3 sqlite-srv-app-app.db 'PRAGMA integrity_check; SELECT count(*) FROM notes'`, 0,
-		"pinged", "/srv/volume/other.db is a SQLite database", "!app.db", "\nprivate\nnobody\nok\n2000\n")
+		"pinged", "!plain file", "!app.db", "\nprivate\nnobody\nok\n2000\n")
 
 	// Without its list of paths, as after an update of the role, the job asks the last snapshot.
 	p.expect(t, "umount /srv/volume; rm /var/lib/backup-data/filled; "+backUp, 1, "a path has lost all its files: /srv/volume", "!/srv/unused", "!pinged")

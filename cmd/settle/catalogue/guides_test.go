@@ -77,7 +77,7 @@ func (e estate) reading(page string) func(*testing.T) {
 func (e estate) backUp(t *testing.T) {
 	t.Helper()
 	e.web1.Shell(t, "runuser -u shop -- sh -c 'echo logo >/var/lib/app-shop/media/upload'")
-	e.laptop.follow(t, upTo(t, readGuide(t, "backups.md"), "## One file"), nil)
+	e.laptop.follow(t, readBackups(t, "## If a backup fails"), nil)
 	id := e.web1.findSnapshot(t)
 	e.laptop.follow(t, readSection(t, "One file, or a drill", id), nil)
 	e.web1.Shell(t, "rm /var/lib/app-shop/media/upload; "+sql+"'DROP TABLE migrated'")

@@ -16,7 +16,7 @@ func (v victim) addBackup(t *testing.T, name, properties string, resources ...st
 	t.Helper()
 	p := newProject(t, v.Machine, name, "app", "app_version", "backup", "job")
 	p.declare(t, append(resources, "backup: ["+name+": {repository: /var/backups/"+name+", on_root_filesystem: true, password: long-enough, "+
-		"verify: false, schedule: '2199-01-01 00:00', "+properties+"}]")...)
+		"postgres: [], mysql: [], verify: false, schedule: '2199-01-01 00:00', "+properties+"}]")...)
 	p.expect(t, "settle apply", 0)
 	return p
 }
@@ -36,12 +36,13 @@ func findRestore(out string) string {
 
 func (v victim) nameProcesses(t *testing.T) {
 	t.Helper()
+	v.expect(t, `mkdir /srv/open; printf '[Service]\nExecStart=true\n' >/etc/systemd/system/listed.service`, 0)
 	p := v.addBackup(t, "open", "paths: /srv/open, exclude: '*.log', stop: listed")
 	p.expect(t, `mkdir -p /srv/open/entered /srv/open/bound /srv/open/uploads '/var/a jail'; cp /bin/sleep /srv/open/program
 mount --bind /srv/open/uploads '/var/a jail'
 start() {
   printf '[Service]\nType=exec\nExecStart=%s infinity\n%s\n' "${3-sleep}" "$2" >/etc/systemd/system/$1.service
-  systemctl start $1
+  systemctl daemon-reload; systemctl start $1
 }
 start ledger StandardOutput=append:/srv/open/orders
 start listed StandardOutput=append:/srv/open/orders
@@ -81,8 +82,9 @@ start mapped '' /srv/open/program`, 0)
 
 func (v victim) giveToRoot(t *testing.T) {
 	t.Helper()
+	v.expect(t, "mkdir /srv/owners /srv/own /etc/owners", 0)
 	p := v.addBackup(t, "owners", "paths: [/srv/owners, /srv/own, /etc/owners]")
-	p.expect(t, `useradd leaver; mkdir /etc/owners; touch /etc/owners/file; mkdir /srv/owners /srv/own; cd /srv/owners
+	p.expect(t, `useradd leaver; touch /etc/owners/file; cd /srv/owners
 install -o leaver -g ana -m 6755 /dev/null a-user; install -o ana -g leaver -m 6755 /dev/null a-group
 install -o ana -g ana -m 6755 /dev/null a-known; install -d -o leaver -g leaver -m 2775 many; runuser -u leaver -- sh -c 'cd many; touch $(seq 20)'`, 0)
 	restore := p.backUpNow(t)
@@ -100,8 +102,8 @@ install -o ana -g ana -m 6755 /dev/null a-known; install -d -o leaver -g leaver 
 
 func (v victim) renamePath(t *testing.T) {
 	t.Helper()
+	v.expect(t, "useradd seller; mkdir /srv/shop; touch /srv/shop/upload; sqlite3 /srv/shop/db 'CREATE TABLE a (b)'; chown -R seller /srv/shop", 0)
 	p := v.addBackup(t, "renamed", "paths: /srv/shop, sqlite: /srv/shop/db")
-	p.expect(t, "useradd seller; mkdir /srv/shop; touch /srv/shop/upload; sqlite3 /srv/shop/db 'CREATE TABLE a (b)'; chown -R seller /srv/shop", 0)
 	restore := p.backUpNow(t)
 	p.expect(t, "userdel seller; mv /srv/shop /srv/store; sed -i s,/srv/shop,/srv/store,g settle.yaml; settle apply", 0)
 	hints := []string{"/srv/store: the snapshot lacks it; if it was /srv/shop then", "if it was saved as /var/lib/backup-renamed/dumps/sqlite-srv-shop-db then"}

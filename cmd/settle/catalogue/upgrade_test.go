@@ -80,7 +80,7 @@ func (u upgrade) followGuides(t *testing.T) {
 	u.laptop.follow(t, upTo(t, readGuide(t, "new-server.md"), "## Open a port"), nil)
 	u.forwardPorts(t)
 	u.laptop.follow(t, upTo(t, readGuide(t, "application.md"), "## Deploy"), nil)
-	u.laptop.follow(t, upTo(t, readGuide(t, "backups.md"), "Choose a repository"), nil)
+	u.laptop.follow(t, readBackups(t, "Choose a repository"), nil)
 	u.laptop.follow(t, upTo(t, readAlerts(t), "Add the file to"), nil)
 	// The copy of the role docker gets the stand-in of docker.sh, which has no signature.
 	u.laptop.expect(t, "cp "+u.laptop.share(t, "testdata/upgrade/more.yaml")+` .
@@ -90,6 +90,7 @@ sed -i -e 's|url: https://download.docker.com.*|url: file:/srv/docker|' -e 's|ke
 echo correct-horse | settle secret set --force shop-secrets.yaml.age database_password
 printf '          sqlite: [/var/lib/notes.db]\n          schedule: 2199-01-01 00:00\n' >>backup.yaml
 printf '  - %s.yaml\n' shop backup monitor more >>settle.yaml`, 0)
+	u.server.Shell(t, "touch /var/lib/notes.db")
 	u.laptop.expect(t, "settle apply", 0)
 }
 

@@ -54,7 +54,7 @@ func (p project) backUpOverSftp(t *testing.T) {
 	hostKey := strings.Fields(p.Shell(t, "cat /etc/ssh/ssh_host_ed25519_key.pub"))[1]
 	resources := readExample(t, "backups.md", "## Over sftp")
 	p.save(t, "keys", regexp.MustCompile(`AAAAC3\S+`).ReplaceAllLiteralString(resources, hostKey))
-	p.expect(t, "echo logo >/srv/upload; sed -i /shop/d backup.yaml; cat keys >>backup.yaml; echo '  - backup.yaml' >>settle.yaml", 0)
+	p.expect(t, "echo logo >/srv/upload; sed -i -e /shop/d -e /mount:/,+1d backup.yaml; cat keys >>backup.yaml; echo '  - backup.yaml' >>settle.yaml", 0)
 	p.follow(t, strings.Replace(section, "ssh-copy-id", "ssh-copy-id -o IdentityFile=/root/admin", 1), func(command string) {
 		if strings.HasPrefix(command, "ssh-copy-id") {
 			p.expect(t, "/usr/local/sbin/job-backup-main", 1, "Permission denied")

@@ -1,15 +1,26 @@
 description: |
   a backup of files and databases with restic, on a timer
 
-  "systemctl start job-backup-NAME" makes a backup now, and the first backup creates the repository. A failure fails no
+  "systemctl start job-backup-NAME" makes a backup now, and the first backup creates the repository. A failed backup fails no
   apply, and is a fault for "settle check". The command restic-NAME is restic with the repository and its password.
   "settle help backups" is the guide.
+
+  An apply that changes the settings tests the paths, the volumes, the database servers, the units under stop and the
+  password. A failure is unmet, and each apply and "settle check" repeat the test until it passes. A repository that does
+  not exist yet passes. Only the first backup shows that the server may write.
 
   A backup fails if a dump fails or is empty, if a path has lost all its files, or if restic cannot read a sample of the
   repository back. Only a complete backup removes old snapshots, and only those with its instance name, host name and
   machine id. A path that was always empty is no failure, nor is a file that is deleted during the backup.
   If another server has locked the repository, a backup waits for up to three hours.
-  The dumps need room under /var/lib/backup-NAME while it runs, uncompressed.
+  The dumps and the copies of SQLite databases need room under /var/lib/backup-NAME while it runs, uncompressed.
+  They leave 1 GiB free, or half of the free space if that is less. One that does not fit makes the backup incomplete.
+
+  Without the list postgres or mysql, a backup dumps each database of that local server, except those that a restore
+  has put aside. Of several PostgreSQL clusters, it takes the default one. The backup is incomplete if the server refuses
+  the login, or if it has answered before and is down now. A restore loads such a database if this server has one of that
+  name, or if the command names it. It loads the database postgres only if named, and no database whose name has other
+  characters than ASCII letters, digits, "_", "." and "-".
 
   restore-NAME lists the snapshots, and the earlier restores with the data that they have saved.
   "restore-NAME ID [PATH|DATABASE...]" shows what it would replace and stop, and acts with --yes.
@@ -36,7 +47,8 @@ description: |
   A restore that loads a database touches /var/lib/settle-restore/loaded, and the role app then migrates again.
   Until then, "settle check" reports each application that has migrate.
 
-  Pruning and undo leave the repository alone. The role runs on Debian 12 and 13, and does not support the RHEL family.
+  Pruning and undo leave the repository alone, and also /var/lib/backup-NAME, which has the last working password.
+  The role runs on Debian 12 and 13, and does not support the RHEL family.
 example: |
   - backup:
       - main:
@@ -62,7 +74,12 @@ vars:
     required: true
     secret: true
     verbatim: true
-    description: encrypts the repository. Keep it as a secret of the project, because nothing can be restored without it
+    description: |
+      encrypts the repository. Keep it as a secret of the project, because nothing can be restored without it
+
+      The test or the next backup adds a new password to the repository, with the password that last opened it.
+      The apply then prints the command that removes the previous password, because settle removes none.
+      A password that was replaced and then removed is not added again, for example after an undo.
   environment:
     type: map
     default: {}
@@ -78,7 +95,9 @@ vars:
 
       A symbolic link inside a directory is saved as a link, so list its target too. Also list each volume that is
       mounted inside a directory, so that the backup fails when the volume is missing.
-      The files of a running database, also in a container's volume, give no sound copy: use a dump.
+      Each SQLite database below a path is saved as a consistent copy, in its own place. Unless it is in WAL mode, its
+      writers wait while it is copied. If it stays locked for five seconds, or is damaged, it is saved as a plain file.
+      The files of any other running database, also in a container's volume, give no sound copy: use a dump.
   may_be_empty:
     type: list
     default: []
@@ -97,29 +116,27 @@ vars:
       that is left out: to keep only cache/db, write [cache/*, "!cache/db"].
   postgres:
     type: list
-    default: []
     verbatim: true
     pattern: '^\w[\w.-]*$'
     description: >-
-      databases of the local PostgreSQL. Each is saved as postgres-DATABASE.dump,
+      databases of the local PostgreSQL: by default all, and with [] none. Each is saved as postgres-DATABASE.dump,
       and the accounts as postgres-globals.sql
   mysql:
     type: list
-    default: []
     verbatim: true
     pattern: '^\w[\w.-]*$'
     description: >-
-      databases of the local MariaDB. Each is saved as mysql-DATABASE.sql, without the accounts and the history
-      of versioned tables. Tables of MyISAM and Aria are not read at one instant
+      databases of the local MariaDB: by default all, and with [] none. Each is saved as mysql-DATABASE.sql,
+      without the accounts and the history of versioned tables. Tables of MyISAM and Aria are not read at one instant
   sqlite:
     type: list
     default: []
     pattern: '^/[^\x00-\x1f\x27\\*?$\[]+$'
     description: |
-      the files of SQLite databases. /srv/shop.db is saved as sqlite-srv-shop.db, in place of the file itself
+      SQLite databases outside paths, or that must never be saved as a plain file
 
-      A corrupt database makes the backup incomplete. Unless a database is in WAL mode, its writers wait while it is
-      copied. The job's log names a database under paths that this list lacks.
+      /srv/shop.db is saved as sqlite-srv-shop.db, in place of the file itself. The backup waits up to ten minutes for
+      a lock. It is incomplete if such a database is missing or corrupt.
   dumps:
     type: map
     default: {}
@@ -165,7 +182,7 @@ check:
   - that: var.name matches "^[A-Za-z0-9][A-Za-z0-9_.-]*$"
     message: the name becomes part of a unit's name, so use only letters, digits, "_", "." and "-"
   - {that: var.password != "", message: "the password is empty; settle secret set --generate makes one"}
-  - that: len(var.paths) + len(var.postgres) + len(var.mysql) + len(var.sqlite) + len(var.dumps) > 0
+  - that: var.postgres == nil || var.mysql == nil || len(var.paths) + len(var.postgres) + len(var.mysql) + len(var.sqlite) + len(var.dumps) > 0
     message: there is nothing to save; give paths, postgres, mysql, sqlite or dumps
   - that: 'none(var.exclude, # matches "^!?(~|[$]HOME)/")'
     message: exclude expands neither ~ nor a variable; write the path, such as /root/.cache
@@ -187,6 +204,8 @@ check:
     message: the value of a variable is text, and no list or map
   - that: var.keep_daily >= 1 && var.keep_weekly >= 0 && var.keep_monthly >= 0
     message: keep_daily is at least 1, and keep_weekly and keep_monthly are at least 0
+alerts:
+  settings: {command: ["/usr/local/sbin/job-backup-${var.name}", test], cwd: /, apply: true, for: "${var.for}"}
 resources:
   - package:
       - defaults: {recommends: false}
@@ -195,6 +214,18 @@ resources:
       - ca-certificates: {keep: true}
       - openssh-client: {keep: true}
   - package: [python3: {keep: true}] # without recommends, which the manifest may set for it
+  # The role of settle 0.11 has not stored the password that opens the repository, and this apply may replace it.
+  - exec:
+      - remember-password:
+          command: >-
+            umask 077; . /etc/default/restic-${var.name};
+            printf %s "$RESTIC_PASSWORD" >/var/lib/backup-${var.name}/password
+          creates: /var/lib/backup-${var.name}/password
+          onlyif: test -e /var/lib/backup-${var.name}/repository && test -e /etc/default/restic-${var.name}
+          provider: shell
+          cwd: /
+          undo: skip
+          before: file#environment
   - file:
       - needrestart:
           path: /etc/needrestart/conf.d/settle-restore.conf
@@ -223,8 +254,8 @@ resources:
               "repository": ${toJSON(var.repository startsWith "/" ? var.repository : "")},
               "paths": ${toJSON(var.paths)},
               "exclude": ${toJSON(var.exclude)},
-              "postgres": ${toJSON(var.postgres)},
-              "mysql": ${toJSON(var.mysql)},
+              "postgres": ${var.postgres == nil ? "null" : toJSON(var.postgres)},
+              "mysql": ${var.mysql == nil ? "null" : toJSON(var.mysql)},
               "sqlite": ${toJSON(var.sqlite)},
               "stop": ${toJSON(var.stop)}
             }
@@ -237,8 +268,10 @@ resources:
   - file:
       - defaults: {mode: "0644"}
       - /usr/local/lib/settle-restore/common.py: {source: restore/common.py}
+      - /usr/local/lib/settle-restore/copies.py: {source: restore/copies.py}
       - /usr/local/lib/settle-restore/databases.py: {source: restore/databases.py}
       - /usr/local/lib/settle-restore/files.py: {source: restore/files.py}
+      - /usr/local/lib/settle-restore/found.py: {source: restore/found.py}
       - /usr/local/lib/settle-restore/main.py: {source: restore/main.py}
       - /usr/local/lib/settle-restore/owners.py: {source: restore/owners.py}
       - /usr/local/lib/settle-restore/plan.py: {source: restore/plan.py}

@@ -14,7 +14,6 @@ echo 'debconf debconf/frontend select Noninteractive' | debconf-set-selections
 systemd-id128 new >/etc/machine-id
 systemctl restart systemd-journald
 printf '127.0.0.1 localhost shop.example.org mail.example.org\n127.0.1.1 %s git.example.org\n' "$(hostname)" >/etc/hosts
-mkdir -p /mnt/backup /share/volume
-echo '/share/volume /mnt/backup none bind' >>/etc/fstab
+mkdir -p /share/volume
 systemctl daemon-reload
 useradd -m -s /bin/bash debian

@@ -2,11 +2,13 @@
 from __future__ import annotations
 
 import os
+import stat
 import subprocess
 from dataclasses import dataclass
 from pathlib import Path
 
 STATE = Path("/var/lib/settle-restore")
+SQLITE_JOURNALS = ("-journal", "-wal", "-shm")
 
 
 class Failure(Exception):
@@ -20,8 +22,8 @@ class Settings:
     repository: str  # empty unless it is a local directory
     paths: list[str]
     exclude: list[str]
-    postgres: list[str]
-    mysql: list[str]
+    postgres: list[str] | None  # None stands for all databases of the server
+    mysql: list[str] | None
     sqlite: list[str]
     stop: list[str]
 
@@ -59,6 +61,19 @@ def write_durably(path: Path, text: str) -> None:
 
 def is_within(path: str, directory: str) -> bool:
     return path == directory or path.startswith(directory.rstrip("/") + "/")
+
+
+def read_sqlite_header(path: str) -> bytes:
+    """Returns the first bytes of a SQLite database, and nothing for any other file."""
+    try:
+        status = os.lstat(path)
+        if not stat.S_ISREG(status.st_mode) or status.st_size % 512:  # a database consists of pages
+            return b""
+        with open(os.open(path, os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK), "rb", buffering=0) as file:
+            header = file.read(100) or b""
+    except OSError:
+        return b""
+    return header if header.startswith(b"SQLite format 3\0") else b""
 
 
 def format_size(size: int) -> str:

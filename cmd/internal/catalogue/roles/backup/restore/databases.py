@@ -10,6 +10,7 @@ from pathlib import Path
 
 from common import STATE, Failure, Swap, run, write_durably
 from files import Files
+from plan import MARIADB_SYSTEM
 
 AS_POSTGRES = ("runuser", "-u", "postgres", "--")
 # The errors of MariaDB for a table whose files are corrupt or missing.
@@ -28,6 +29,10 @@ class Postgres(Files):
 
     def query(self, sql: str) -> str:
         return run(*AS_POSTGRES, "psql", "-XAtq", "-v", "ON_ERROR_STOP=1", "template1", text=sql).strip()
+
+    def list_names(self) -> list[str]:
+        condition = "datallowconn AND datname NOT IN ('postgres', 'template1') AND datname !~ '[[:cntrl:]]'"
+        return self.query(f"SELECT datname FROM pg_database WHERE {condition}").splitlines()
 
     def exists(self, name: str) -> bool:
         return bool(self.query(f"SELECT 1 FROM pg_database WHERE datname = '{name}'"))
@@ -68,6 +73,9 @@ class MariaDB(Files):
 
     def query(self, sql: str) -> list[str]:
         return run("mariadb", "--batch", "--raw", "--skip-column-names", "--default-character-set=utf8mb4", text=sql).splitlines()
+
+    def list_names(self) -> list[str]:
+        return [name for name in self.query("SHOW DATABASES WHERE `Database` NOT REGEXP '[[:cntrl:]]'") if name not in MARIADB_SYSTEM]
 
     def exists(self, name: str) -> bool:
         return name in self.query("SHOW DATABASES")

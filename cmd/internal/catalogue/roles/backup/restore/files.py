@@ -9,12 +9,12 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
 
-from common import Failure, Settings, Swap, is_within
+from common import SQLITE_JOURNALS, Failure, Settings, Swap, is_within, read_sqlite_header
 from plan import SERVERS, Plan, Target
 from snapshot import Excludes
 from volumes import WORK_PREFIX, list_mounts, list_repositories, locate_work
 
-SQLITE_SUFFIXES = ("", "-journal", "-wal", "-shm")
+SQLITE_SUFFIXES = ("", *SQLITE_JOURNALS)
 
 
 @dataclass
@@ -62,10 +62,12 @@ def locate_unpacked(plan: Plan, target: Target, run_id: str) -> Path:
     return locate_work(target.live, run_id) / "new" / str(plan.targets.index(target))
 
 
-def unpack(plan: Plan, target: Target, run_id: str) -> None:
+def unpack(plan: Plan, target: Target, run_id: str) -> bool:
+    """Returns whether the files include a SQLite database."""
     directory = locate_unpacked(plan, target, run_id)
     inner = [other.source for other in plan.targets if other != target and is_within(other.source, target.source)]
     plan.snapshot.unpack(target.source, inner, directory)
+    has_sqlite = False
     seen = set()  # a file with several links must get its owner only once
     for path in walk(f"{directory}{target.source}"):
         status = os.lstat(path)
@@ -74,6 +76,8 @@ def unpack(plan: Plan, target: Target, run_id: str) -> None:
                 continue
             seen.add(status.st_ino)
         plan.owners.apply(path, status)
+        has_sqlite = has_sqlite or bool(read_sqlite_header(path))
+    return has_sqlite
 
 
 class Exchange:
@@ -93,7 +97,7 @@ class Exchange:
 
     def collect(self) -> None:
         live = self.target.live
-        if self.target.kind == "sqlite":  # a journal that stayed would corrupt the restored database
+        if self.target.kind == "sqlite" or read_sqlite_header(self.unpacked):  # a journal that stayed would corrupt the restored database
             for suffix in SQLITE_SUFFIXES:
                 self.add(live + suffix)
         elif is_directory(live):  # a container or a shell may have it open
@@ -107,6 +111,9 @@ class Exchange:
     def stays(self, live: str) -> bool:
         if live in self.fixed:
             return True
+        database = live.rpartition("-")[0]
+        if live.endswith(SQLITE_JOURNALS) and read_sqlite_header(self.locate_incoming(database)):
+            return self.stays(database)  # even if exclude covers the journal
         source = self.target.source + live.removeprefix(self.target.live)
         is_excluded = self.excludes.cover(live) or self.former_excludes.cover(source)
         return is_excluded and os.path.lexists(live)

@@ -23,6 +23,7 @@ import steps
 import units
 from common import STATE, Failure, Settings, run
 from files import refuse_obstacles
+from found import list_found
 from plan import Plan, check_room, make_plan
 from snapshot import find_snapshot, list_snapshots
 
@@ -61,7 +62,8 @@ def print_snapshots(settings: Settings) -> None:
 def plan_restore(settings: Settings, arguments: argparse.Namespace) -> Plan:
     snapshot = find_snapshot(settings.name, arguments.id)
     print(snapshot.describe())
-    plan = make_plan(settings, snapshot, arguments.names)
+    listed, absent = list_found(settings, snapshot, arguments.names)
+    plan = make_plan(listed, snapshot, arguments.names, absent)
     check_room(plan)
     return plan
 

@@ -2,6 +2,7 @@
 from __future__ import annotations
 
 import os
+import shlex
 import shutil
 from collections import Counter
 from dataclasses import dataclass, field
@@ -39,12 +40,13 @@ class Plan:
     left: list[str] = field(default_factory=list)
     missing: list[str] = field(default_factory=list)  # the declared paths and databases that the snapshot lacks
     undeclared: list[str] = field(default_factory=list)  # the paths and dumps of the snapshot that the manifest lacks
+    absent: dict[str, str] = field(default_factory=dict)  # by dump, the unlisted databases that this server lacks
     owners: Owners = field(default_factory=Owners)
     orphans: dict[str, list[str]] = field(default_factory=dict)  # the files that go to root, each with its unknown owners
 
 
-def make_plan(settings: Settings, snapshot: Snapshot, names: list[str]) -> Plan:
-    plan = Plan(snapshot)
+def make_plan(settings: Settings, snapshot: Snapshot, names: list[str], absent: dict[str, str]) -> Plan:
+    plan = Plan(snapshot, absent=absent)
     dumps = snapshot.find_dumps()
     names = [os.path.normpath(name) for name in names]
     asked = [*snapshot.paths, *settings.paths, *names, *list_mounts(), *list_mounts("--fstab")]
@@ -77,8 +79,8 @@ def read_nodes(snapshot: Snapshot, paths: set[str]) -> dict[str, Node]:
 
 
 def list_databases(settings: Settings, dumps: str) -> list[Target]:
-    databases = [Target("postgres", f"{dumps}/postgres-{name}.dump", name) for name in settings.postgres]
-    databases += [Target("mysql", f"{dumps}/mysql-{name}.sql", name) for name in settings.mysql]
+    databases = [Target("postgres", f"{dumps}/postgres-{name}.dump", name) for name in settings.postgres or []]
+    databases += [Target("mysql", f"{dumps}/mysql-{name}.sql", name) for name in settings.mysql or []]
     for path in settings.sqlite:
         databases.append(Target("sqlite", f"{dumps}/sqlite{path.replace('/', '-')}", resolve(path)))
     return databases
@@ -139,9 +141,11 @@ def choose_all(plan: Plan, settings: Settings, databases: list[Target], types: d
         choose_database(plan, database, types)
     loaded = [dumps] + [database.source for database in databases]
     for path in types:
-        if is_within(path, dumps) and path not in loaded:
+        if path in plan.absent:
+            plan.left.append(f"the database {plan.absent[path]}: this server lacks it; to load it, name it after the id")
+        elif is_within(path, dumps) and path not in loaded:
             what = "the accounts of PostgreSQL" if path.endswith("/postgres-globals.sql") else "a dump to load yourself"
-            plan.left.append(f"{what}: restic-{settings.name} dump {plan.snapshot.id[:8]} {path}")
+            plan.left.append(f"{what}: restic-{settings.name} dump {plan.snapshot.id[:8]} {shlex.quote(path)}")
 
 
 def suggest_paths(plan: Plan) -> str:

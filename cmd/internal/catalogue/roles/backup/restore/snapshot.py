@@ -43,6 +43,10 @@ class Snapshot:
                 return path
         raise Failure(f"the role backup has not made the snapshot {self.id[:8]}; use restic for it")
 
+    def list_dumps(self) -> list[str]:
+        rows = run(*self.restic, "ls", "--json", self.id, self.find_dumps()).split("\n")
+        return [node["path"] for node in map(json.loads, filter(None, rows)) if node.get("type") == "file"]
+
     def list_nodes(self, patterns: list[str]) -> Iterator[Node]:
         """Unlike ls, find prints the names of the owners. Its output is one line, which may not fit into memory."""
         command = [*self.restic, "find", "--json", "--snapshot", self.id, *patterns]

@@ -38,6 +38,7 @@ class Record:
     missing: list[str] = field(default_factory=list)  # as in Plan
     orphans: dict[str, list[str]] = field(default_factory=dict)  # as in Plan
     users: list[str] = field(default_factory=list)  # the processes and mounts that still used the former files at the end
+    has_sqlite: bool = False  # whether a SQLite database is among the files; a record of settle 0.11 lacks it
 
     def save(self) -> None:
         write_durably(CURRENT, json.dumps(asdict(self)))
@@ -84,7 +85,7 @@ def prepare(record: Record, settings: Settings, plan: Plan) -> None:
         print(f"unpacking {target.live}")
         if target.is_file():
             record.create(locate_work(target.live, record.id))
-            unpack(plan, target, record.id)
+            record.has_sqlite |= unpack(plan, target, record.id)
         else:
             swap = Swap(target.kind, target.live, derive_name(target.live, "new", record.id), derive_name(target.live, "old", record.id))
             load(record, settings, plan, target.source, swap)
@@ -142,6 +143,7 @@ def prepare_way_back(record: Record, settings: Settings, former: Record) -> None
             record.create(locate_work(swap.live, record.id))
             aside = locate_aside(swap.live, record.id)
         record.swaps.append(Swap(swap.kind, swap.live, swap.aside, aside))
+    record.has_sqlite = former.has_sqlite
     record.accesses = [Access(access.path, access.wanted, access.former) for access in former.accesses]
     stop(record, settings)
 
@@ -187,7 +189,7 @@ def finish(record: Record, settings: Settings) -> None:
             STORES[swap.kind].put_in_place(swap)
         for access in record.accesses:
             access.apply()
-        if any(swap.kind != "file" for swap in record.swaps):
+        if record.has_sqlite or any(swap.kind != "file" for swap in record.swaps):
             write_durably(STAMP, record.id + "\n")
         record.reach("end")
     units.release()

@@ -1,0 +1,165 @@
+"""Gives restic a consistent copy of each SQLite database below the paths of a backup, in the place of its file.
+
+    copies.py make DIRECTORY RESERVE PATH... -- EXCLUDE...   writes the copies; exits 3 if one of them has no room
+    copies.py mount DIRECTORY RESTIC ARGUMENT...             mounts them, and runs restic; needs a mount namespace
+
+DIRECTORY/list has the path of each database, ended by a NUL. Its copy is DIRECTORY/N, where N is its index in the list.
+"""
+from __future__ import annotations
+
+import contextlib
+import os
+import re
+import shutil
+import sqlite3
+import subprocess
+import sys
+import time
+from collections.abc import Iterator
+from pathlib import Path
+from urllib.parse import quote
+
+from common import SQLITE_JOURNALS, read_sqlite_header
+from snapshot import Excludes, escape
+
+LOCK_SECONDS = 5
+NO_ROOM = 3
+GONE = (FileNotFoundError, NotADirectoryError)  # a database may be deleted during the backup
+
+
+class NoRoom(Exception):
+    """A copy would use the space that has to stay free."""
+
+
+def find_databases(top: str, excludes: Excludes) -> Iterator[str]:
+    """Follows no symlink, as restic does not."""
+    pending = [top]
+    while pending:
+        path = pending.pop()
+        if read_sqlite_header(path):
+            if not excludes.cover(path):
+                yield path
+            continue
+        with contextlib.suppress(OSError), os.scandir(path) as entries:  # restic reports an unreadable directory
+            for entry in entries:
+                is_entered = entry.is_dir(follow_symlinks=False) and not excludes.cover(entry.path)
+                if is_entered or entry.is_file(follow_symlinks=False):
+                    pending.append(entry.path)
+
+
+@contextlib.contextmanager
+def pin(path: str) -> Iterator[int]:
+    """Opens a path that has no symlink. Its owner may have replaced a part of it since the search."""
+    descriptor = os.open(path, os.O_PATH | os.O_NOFOLLOW)
+    try:
+        if os.readlink(f"/proc/self/fd/{descriptor}") != path or os.path.islink(path):
+            raise FileNotFoundError(path)
+        yield descriptor
+    finally:
+        os.close(descriptor)
+
+
+@contextlib.contextmanager
+def confine(directory: str) -> Iterator[None]:
+    """Makes the directory the root. SQLite runs as root here, and opens files that another user's journal names."""
+    with pin("/") as root, pin(directory) as inner:
+        os.fchdir(inner)
+        os.chroot(".")
+        try:
+            yield
+        finally:
+            os.fchdir(root)
+            os.chroot(".")
+
+
+def connect(path: str) -> sqlite3.Connection:
+    """A read-only connection changes no data. But it would leave the journals that it creates for an unused database in WAL mode."""
+    is_wal = read_sqlite_header(path)[18:19] == b"\2"
+    mode = "rw" if is_wal and not os.path.exists(path + "-wal") else "ro"
+    return sqlite3.connect(f"file:{quote(os.fsencode(path))}?mode={mode}", uri=True, timeout=0, isolation_level=None)
+
+
+def begin_reading(source: sqlite3.Connection) -> int:
+    """Returns the size of the database. The open transaction keeps a writer from making the copy start again and again.
+
+    SQLite's own timeout tries too rarely to find a gap between the commits of a busy writer.
+    """
+    deadline = time.monotonic() + LOCK_SECONDS
+    source.execute("BEGIN")
+    while True:
+        try:
+            return source.execute("PRAGMA page_count").fetchone()[0] * source.execute("PRAGMA page_size").fetchone()[0]
+        except sqlite3.OperationalError as error:
+            if "locked" not in str(error) or time.monotonic() > deadline:
+                raise
+        time.sleep(0.001)
+
+
+def copy_database(path: str, copy: Path, reserve: int) -> None:
+    room = shutil.disk_usage(copy.parent).free - reserve
+    directory, name = os.path.split(path)
+    with contextlib.closing(sqlite3.connect(copy)) as target:
+        target.executescript("PRAGMA journal_mode = OFF; PRAGMA synchronous = OFF")
+        with confine(directory), contextlib.closing(connect("/" + name)) as source:
+            if begin_reading(source) >= room:
+                raise NoRoom
+            source.backup(target)
+    with pin(path) as original:
+        status = os.fstat(original)
+        os.chown(copy, status.st_uid, status.st_gid)
+        shutil.copystat(f"/proc/self/fd/{original}", copy)
+
+
+def make_copies(directory: Path, reserve: int, tops: list[str], excludes: Excludes) -> int:
+    """A database that cannot be read is no failure, because it may be a browser's locked file or a damaged test fixture."""
+    copied: list[str] = []
+    code = 0
+    for path in dict.fromkeys(path for top in tops for path in find_databases(top, excludes)):
+        copy = directory / str(len(copied))
+        try:
+            copy_database(path, copy, reserve)
+            copied.append(path)
+            continue
+        except GONE:
+            pass
+        except OSError as error:
+            print(f"{path} is saved as a plain file: {error}", file=sys.stderr)
+            code = code or 1
+        except NoRoom:
+            print(f"{path} is saved as a plain file, because its copy has no room", file=sys.stderr)
+            code = NO_ROOM
+        except sqlite3.Error as error:
+            print(f"{path} is saved as a plain file, because SQLite cannot copy it: {error}", file=sys.stderr)
+            if "disk is full" in str(error):
+                code = NO_ROOM
+        copy.unlink(missing_ok=True)
+    (directory / "list").write_bytes(b"".join(os.fsencode(path) + b"\0" for path in copied))
+    return code
+
+
+def format_pattern(path: str) -> bytes:
+    """Returns a line for --exclude-file, in which restic expands variables."""
+    return os.fsencode(re.sub("[\r\n]", "?", escape(path)).replace("$", "$$") + "\n")
+
+
+def mount_copies(directory: Path, command: list[str]) -> None:
+    """A snapshot records --exclude, and a restore would then keep a newer journal. It does not record --exclude-file."""
+    patterns: list[bytes] = []
+    for number, path in enumerate(os.fsdecode((directory / "list").read_bytes()).split("\0")[:-1]):
+        with contextlib.suppress(*GONE), pin(path) as original:
+            mount = ["mount", "--no-mtab", "--no-canonicalize", "--bind", f"{directory}/{number}", f"/proc/self/fd/{original}"]
+            subprocess.run(mount, pass_fds=[original], check=True)
+            patterns += [format_pattern(path + suffix) for suffix in SQLITE_JOURNALS]
+    (directory / "journals").write_bytes(b"".join(patterns))
+    os.execv(command[0], [*command, f"--exclude-file={directory}/journals"])
+
+
+def main(verb: str, directory: str, *arguments: str) -> int:
+    if verb == "mount":
+        mount_copies(Path(directory), list(arguments))
+    split = arguments.index("--")
+    return make_copies(Path(directory), int(arguments[0]), list(arguments[1:split]), Excludes(list(arguments[split + 1:])))
+
+
+if __name__ == "__main__":
+    sys.exit(main(*sys.argv[1:]))
