@@ -65,6 +65,7 @@ var environmentVariables = []manpage.Entry{
 	{Name: "SETTLE_DEBUG", Meaning: "not empty: a bug in settle (exit 70) prints its stack"},
 	{Name: "GOGC", Meaning: "target of the garbage collector, as in every Go program; default: 200"},
 	{Name: "SETTLE_ACTION_AS_ROOT", Meaning: "set by the GitHub action for as-root: settle then does not warn that another user owns the checkout"},
+	{Name: "SETTLE_APPLY", Meaning: "set to 1 for the command of an alert while an apply runs it"},
 	{Name: "SETTLE_FAILED", Meaning: "set to 1 for the undo command of an exec that has failed or was killed"},
 	{Name: "SETTLE_RUN_ID", Meaning: "set for every command: the id of the run and the number of the resource, appended to a value that exists already"},
 	{Name: "SETTLE_LOG_PIPE", Meaning: "set for a named command of a task: identifies its standard output, if that is a log"},
