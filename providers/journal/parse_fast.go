@@ -236,7 +236,7 @@ func (s *scanner) readCreation() (*model.Creation, bool) {
 	list(`,"settings":`, &c.Settings)
 	list(`,"dependents":`, &c.Dependents)
 	list(`,"instances":`, &c.Instances)
-	c.Own = s.skipText(`,"own":true`)
+	c.Own, c.Ends = s.skipText(`,"own":true`), s.skipText(`,"ends":true`)
 	return c, ok && s.skipByte('}')
 }
 

@@ -34,7 +34,6 @@ func (r *run) verifyAndUndo(ctx context.Context) {
 	walked.WithFacts = r.readFactsOfChecks(ctx)
 	err := r.supervisor.VerifyAndUndo(ctx, walked)
 	r.err = cmp.Or(r.err, err)
-	r.endSessions(ctx)
 	r.runAlerts(ctx)
 }
 
