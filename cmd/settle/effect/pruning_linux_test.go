@@ -35,7 +35,9 @@ ufw_rule: [web: {port: 8080, protocol: tcp, OWN}]
 	h.expect(t, "settle undo --yes && settle undo --yes --force --only user#ben --only group#crew && test -d /home/ben", 0)
 	h.expect(t, look, 0, there...)
 
-	h.declare(t, pruning, append(found(""), "package: [old]")...)
+	// A declared membership or allowing rule is owned by default, so these two are no longer declared.
+	h.expect(t, "settle forget user#ben && settle forget ufw_rule#web", 0)
+	h.declare(t, pruning, "group: [crew]", "user: [ben]", "service: [old: {enable: true, steady: 0}]", "package: [old]", staying)
 	h.expect(t, "settle apply", 0)
 	h.declare(t, pruning, staying)
 	out := h.expect(t, "settle apply --detailed-exitcode", 0, "user#ben")
@@ -50,7 +52,7 @@ ufw_rule: [web: {port: 8080, protocol: tcp, OWN}]
 	h.expect(t, "settle apply --again", 0)
 	h.declare(t, pruning, staying)
 	h.expect(t, "settle apply", 0, "!left")
-	h.expect(t, look, 0, "!crew:x", "inactive", "disabled", "!8080", "!ok installed")
+	h.expect(t, look, 0, "!crew:x", "inactive", "disabled", "!ok installed")
 
 	h.declare(t, pruning, "service: [ssh]", "timezone: [Etc/UTC]")
 	h.expect(t, "settle apply", 0)

@@ -42,7 +42,7 @@ var keyRuns = []struct {
 	},
 	{
 		"the caller keeps the last key", `export SUDO_USER=kim; KIM='groups: [sudo]'; run "$(key one a 'ensure: absent')"; run`,
-		[]string{"failed +refusing to revoke the last key: kim", "(?s)exit 1.*refusing to revoke.*exit 0", "in: a$"},
+		[]string{"failed +refusing to revoke the last key: kim", "(?s)exit 1.*refusing to revoke.*exit 1", "in: a$"},
 	},
 	{
 		"the caller can rotate a key, and takes it back only by force",
@@ -114,10 +114,10 @@ var listRuns = []struct {
 	situation, script string
 	want              []string
 }{
-	{"a found key of an edited list is given back", `OWN='own: true' team 'a b'; team 'a b'; team b`, []string{`still logs in.* a"\].*ensure: absent`, "NOT revokes"}},
+	{"a found key of an edited list is revoked", `team 'a b'; team b; cat a.pub >>list`, []string{`revokes "a"`, "has: b$"}},
 	{"an undo takes only the added key", `TOP='undo: true' team 'b c'; settle undo --yes team.yaml; NAME=other team 'a b'`, []string{"NOT note: left behind", "has: a b$"}},
 	{"another manifest keeps one key of a list", `team a`, []string{"the manifest other still needs it", "has: a b$"}},
-	{"found keys are named after the last resource of their type", `NAME=other team '' 'user: [kim: {}]'`, []string{"still logs in"}},
+	{"the last manifest of a key revokes it", `NAME=other team '' 'user: [kim: {}]'; team 'a b'`, []string{`revokes "b"`}},
 	{
 		"a failed key of another account delays no revocation",
 		`team '' "$(USER_OF_KEY=nosuch key new c)" "$(USER_OF_KEY=nobody key old a "path: $PWD/list, ensure: absent")"`,

@@ -28,9 +28,10 @@ func TestTheFirstRunClosesNoAccess(t *testing.T) {
 		const apply = "/share/settle apply --state-dir /var/lib/left-open /share/left-open/settle.yaml"
 		m.Shell(s, "bash /share/left-open/server.sh load")
 		before := m.Shell(s, show)
+		ids := []string{"user#ci", "user#ben", "authorized_key#robot", "file#/etc/sudoers.d/ben", "ufw_rule#database"}
 		for range 2 {
 			out, code := m.Run(s, "sh", "-c", apply)
-			for _, id := range []string{"user#ci", "user#ben", "authorized_key#robot", "file#/etc/sudoers.d/ben", "ufw_rule#database"} {
+			for _, id := range ids {
 				if code != 1 || !strings.Contains(out, "check:settle/unmet/"+id) {
 					s.Errorf("exit %d, want 1 and %s as unmet:\n%s", code, id, out)
 				}

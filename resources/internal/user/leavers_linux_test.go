@@ -61,7 +61,7 @@ func (m box) testLeavers(t *testing.T) {
 
 	const home = "- file: [{/home/lea: {ensure: directory, owner: lea}}]\n"
 	apply(lea+home+leasFile, 0)
-	apply(home+leasFile, 0, "can log in until", "!(login)")
+	apply(home+leasFile, 0, "file#/home/lea still needs it", "!(login)")
 	m.settle(t, "sed -i 's/prune: true/prune: {max: 0}/; /lea.conf/d' /share/leavers.yaml; settle apply"+flags, 1, "user#lea (login) failed", "max: 0")
 	apply(home, 0, "user#lea (login)", "file#/home/lea still needs it")
 	m.settle(t, expiry, 0, "<2>")
@@ -139,10 +139,10 @@ func (m box) testLeavers(t *testing.T) {
 	m.Shell(t, "sed -i /ole/d /share/leavers.yaml; echo AllowGroups staff >/etc/ssh/sshd_config.d/ole.conf")
 	m.settle(t, "SUDO_USER=ole settle plan"+flags, 0, "ole out of sudo", "ole out of staff")
 	m.Shell(t, "rm /etc/ssh/sshd_config.d/ole.conf")
-	apply("- line: [{key: {path: /home/ole/.ssh/authorized_keys, line: '"+keyB+"'}}]\n", 0, "line#key has taken over", "user#ole (in sudo)")
-	m.settle(t, "cat /home/ole/.ssh/authorized_keys", 0, "b@test")
+	apply("- line: [{key: {path: /home/ole/.ssh/authorized_keys, line: '"+keyB+"'}}]\n", 0, "user#ole (login)", "user#ole (in sudo)")
+	m.settle(t, "cat /home/ole/.ssh/authorized_keys", 0, "b@test", "!a@test")
 	apply(failure, 1)
 	apply("", 0)
-	m.settle(t, "id -nG ole; cat /home/ole/.ssh/authorized_keys", 0, "adm", "a@test", "!sudo", "!b@test")
-	m.settle(t, "getent shadow ole | cut -d: -f8 | sed 's/.*/<&>/'", 0, "<>")
+	m.settle(t, "id -nG ole; cat /home/ole/.ssh/authorized_keys", 0, "!adm", "!sudo", "!b@test")
+	m.settle(t, "getent shadow ole | cut -d: -f8 | sed 's/.*/<&>/'", 0, "<2>")
 }

@@ -40,7 +40,7 @@
                   - "\uFEFFpty ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIGsjwNXzXRsR+baD8LCmFzVd6xEnfZGuCR05nGVbh5QN\r\n"
       verify: test "$(grep -ac '^restrict,from="192.0.2.7,192.0.2.8"\(,pty\)\? ssh-.* of the team$' keys)" = 2
       undone: test "$(sort keys)" = "$(sort two)"
-  pruned: test "$(wc -l <keys)" = 2; grep -aF 'ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIFWa6tCCZNV5XTkJcYzdBavUlXLoT+VVkO7zGoigj9/9' keys
+  pruned: head -n 1 before | cmp - keys # a declared key goes, even if it was there before
 
 - name: a new user, a key of two resources, and a file of root
   machine: true
