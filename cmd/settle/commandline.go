@@ -22,6 +22,9 @@ var errHelpRequested = errors.New("help was requested")
 // that holds the selected command. Help is written to help.
 func parseArgs(args []string, help io.Writer) (*grammar, *kong.Context, error) {
 	g := &grammar{}
+	if end := slices.Index(args, "--"); end > 0 && args[max(cmdline.FindFirstWord(args[:end]), 0)] == "task" {
+		args = args[:end] // the words of a task are no names, and kong would take quadratic time for them
+	}
 	// Building the whole grammar takes longer than most runs. A command that is not
 	// among the words cannot be selected, so a parse without it gives the same result.
 	part := selectGrammar(args)

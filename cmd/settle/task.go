@@ -22,13 +22,14 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/run"
 	"github.com/settle-cm/settle/cmd/internal/run/scope"
 	"github.com/settle-cm/settle/cmd/internal/run/task"
+	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/spelling"
 	"github.com/settle-cm/settle/providers/journal"
 )
 
 type taskCommand struct {
-	Names []string `arg:"" optional:"" name:"task" sep:"none" help:"Names of commands, run one after the other. Without a name, the commands are listed."`
+	Names []string `arg:"" optional:"" name:"task" sep:"none" help:"Names of commands or patterns with *, run one after the other. Without a name, the commands are listed."`
 
 	File   string `short:"f" placeholder:"FILE" help:"The manifest. Default: the nearest settle.yaml in the checkout."`
 	Force  bool   `help:"Run the named commands whatever inputs, creates and refreshonly say. onlyif and unless still decide."`
@@ -55,9 +56,10 @@ Examples:
 
     settle task                       list the commands
     settle task clean test            one after the other
+    settle task 'lint:*'              all commands that match
     settle task build --force         although its inputs are unchanged
     settle task release --var tag=v2
-    settle task test -- -run X        for a command with arguments
+    settle task test -- -run X        words for the last name
     settle task --raw dump >dump.sql  the exact bytes, secrets included
 
 Exits as settle apply does.`
@@ -117,12 +119,10 @@ func (c *taskCommand) run(a *app) []exit.Ending {
 	return c.call(a, path, words)
 }
 
-// cutWords returns the words after --. It removes them from c.Names, where kong has put them, and from a.args, in which other code
-// looks for flags.
+// cutWords returns the words after --. It removes them from a.args, in which other code looks for flags.
 func (c *taskCommand) cutWords(a *app) (words []string) {
 	if at := slices.Index(a.args, "--"); at >= 0 {
 		a.args, words = a.args[:at], a.args[at+1:]
-		c.Names = c.Names[:max(len(c.Names)-len(words), 0)]
 	}
 	return words
 }
@@ -193,7 +193,7 @@ func (c *taskCommand) list(a *app, path string) []exit.Ending {
 	return []exit.Ending{{Report: &l.Report}}
 }
 
-// findTasks returns the id of the command for each name, alias or id in names.
+// findTasks returns the id of the command for each name, alias or id in names, and each pattern with its type.
 func findTasks(m *model.Manifest, names []string, path string) (ids []string, refused *exit.Refusal) {
 	byName := map[string]string{}
 	var known []string
@@ -208,6 +208,10 @@ func findTasks(m *model.Manifest, names []string, path string) (ids []string, re
 			ids = append(ids, id)
 			continue
 		}
+		if strings.Contains(name, "*") && manifests.MatchCommands(m, name) != nil {
+			ids = append(ids, "exec#"+strings.TrimPrefix(name, "exec#"))
+			continue
+		}
 		if variable, _, hasValue := strings.Cut(name, "="); hasValue && variable != "" { // the value may be a secret
 			return nil, exit.Refuse(exit.Usage, "%s has no command %q: to set a variable, use --var %s=VALUE", path, variable+"=...", variable)
 		}
@@ -219,17 +223,20 @@ func findTasks(m *model.Manifest, names []string, path string) (ids []string, re
 	return ids, nil
 }
 
-// listTasks returns the commands that have a description, or all commands if none has one. It leaves out the commands of
-// roles, and those whose condition is false.
+// listTasks returns the entries under `tasks` and the commands that have a description, or else all commands. A closer or a
+// loop's item needs a description. It leaves out the commands of roles, and those whose condition is false.
 func listTasks(m *model.Manifest) (tasks []*model.Resource) {
 	for n := range m.Resources {
 		if r := &m.Resources[n]; r.Type == "exec" && len(r.Instances) == 0 && !r.IsDisabled() {
 			tasks = append(tasks, r)
 		}
 	}
-	lacksDescription := func(r *model.Resource) bool { return r.Description == "" }
-	if described := slices.DeleteFunc(slices.Clone(tasks), lacksDescription); len(described) > 0 {
-		return described
+	isHelper := func(r *model.Resource) bool {
+		isCallable := r.Footprint.IsRecipe && r.OnRequest && !r.Footprint.IsLoopItem
+		return r.Description == "" && !isCallable
+	}
+	if listed := slices.DeleteFunc(slices.Clone(tasks), isHelper); len(listed) > 0 {
+		return listed
 	}
 	return tasks
 }

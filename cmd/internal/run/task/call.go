@@ -31,14 +31,16 @@ type Call struct {
 	FindLoss    func() error
 	earlierLoss atomic.Pointer[error] // see output.go
 
-	typed []string        // the ids on the command line
+	forcesLast bool // the last name has words after --
+
+	typed []string        // the ids and the patterns on the command line
 	turns []turn          // see steps.go
 	named map[string]bool // see IsNamed
 
 	hasUndo map[string]bool // see HasUndoCommand
 }
 
-// New returns the Call for the commands with these ids. Call ExpandSteps before the run.
+// New returns the Call for the commands with these ids or patterns. Call ExpandSteps before the run.
 func New(ids []string, force bool) *Call {
 	return &Call{typed: ids, Force: force, hasUndo: map[string]bool{}}
 }

@@ -7,10 +7,16 @@ import (
 	"github.com/settle-cm/settle/model/engine"
 )
 
+// ForcesAny reports whether --force or the words after -- force a name.
+func (c *Call) ForcesAny() bool { return c.Force || c.forcesLast }
+
+// isForced reports whether the current turn forces its names.
+func (s *Turns) isForced() bool { return s.call.Force || s.call.forcesLast && !s.HasNext() }
+
 // oweForced wraps act so that a forced `refreshonly` command is owed a refresh until it succeeds. Nothing else would make an
 // apply retry it. The record follows the check, because a refresh would override the guards.
 func (s *Turns) oweForced(act engine.Act) engine.Act {
-	if !s.call.Force || s.run.Journal == nil {
+	if !s.isForced() || s.run.Journal == nil {
 		return act
 	}
 	return func(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {

@@ -11,14 +11,17 @@ import (
 	"github.com/settle-cm/settle/resources/exec"
 )
 
-// A free command needs no lock: it is concurrent, or it is the server. The server is a single last name that has the terminal,
+// A free command needs no lock: it is concurrent, a lock-free task, or the server. The server is a single last name that has the terminal,
 // and `unchanged: true` or `concurrent`. The tail is the set of free commands of the last turn, which start after the run has
 // released the lock. This file decides which commands these are, and run/task_lock.go releases the lock.
 
 // NeedsNoLock reports whether r may run in a call that never takes the lock. whole is its manifest.
 func NeedsNoLock(whole *model.Manifest, r *model.Resource) bool {
-	return r.Footprint.IsConcurrent && !r.Publishes() && mayLeaveLock(whole, r)
+	return isMarkedFree(r) && !r.Publishes() && mayLeaveLock(whole, r)
 }
+
+// isMarkedFree reports whether the manifest lets r run without the lock.
+func isMarkedFree(r *model.Resource) bool { return r.Footprint.IsConcurrent || r.Footprint.IsLockFree }
 
 // mayLeaveLock reports whether r is outside any pair, which another run could close, and the call is not nested too deeply.
 func mayLeaveLock(whole *model.Manifest, r *model.Resource) bool {
@@ -34,7 +37,7 @@ func (c *Call) MayNeedLockLater(whole *model.Manifest) bool {
 	later := model.Selection{Only: listNames(c.turns[1:])}.Select(whole)
 	return slices.ContainsFunc(later.Resources, func(r model.Resource) bool {
 		// Here, a group with `steps` stands for a pattern without matches, which may later match any command.
-		return (!r.Footprint.IsGroup || hasSteps(&r)) && !r.Footprint.IsConcurrent && r.Off == ""
+		return (!r.Footprint.IsGroup || hasSteps(&r)) && !isMarkedFree(&r) && r.Off == ""
 	})
 }
 
@@ -58,11 +61,15 @@ func (c *Call) isFree(whole *model.Manifest, r *model.Resource) bool {
 // findTail returns the free members of the last turn that no command under the lock waits for. m is the selection of that turn.
 // A command that may be refreshed counts as being under the lock for its dependencies.
 func (c *Call) findTail(whole, m *model.Manifest, memory *model.Memory) map[string]bool {
-	members, tail := listMembers(m, c.turns[len(c.turns)-1].names), map[string]bool{}
-	isAwaited := make([]bool, len(m.Resources))
+	names := c.turns[len(c.turns)-1].names
+	members, tail := listMembers(m, names), map[string]bool{}
+	mayBeLate := func(r *model.Resource) bool { // lock-free members keep their order
+		return c.isFree(whole, r) && (!r.Footprint.IsLockFree || slices.Equal(names, []string{r.ID()}))
+	}
+	isAwaited := markListedEarlier(m, mayBeLate)
 	for _, n := range slices.Backward(m.Order) {
 		r := &m.Resources[n]
-		isLate := !isAwaited[n] && slices.Contains(members, r.ID()) && (r.Footprint.IsGroup || c.isFree(whole, r))
+		isLate := !isAwaited[n] && slices.Contains(members, r.ID()) && (r.Footprint.IsGroup || mayBeLate(r))
 		if isLate && !r.Footprint.IsGroup && !isWaiting(r) {
 			tail[r.ID()] = r.Off == ""
 		}

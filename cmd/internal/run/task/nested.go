@@ -64,6 +64,8 @@ func AdviseOnHolder(m *model.Manifest, holder *journal.Holder) string {
 	for _, id := range holder.Running {
 		switch r := find(m, id); {
 		case r == nil || r.Pair != nil:
+		case r.Footprint.IsLockFree && !isInPair(m, r):
+			return id + " runs without the lock only as the last name or step of settle task, or if the whole call needs none"
 		case r.Footprint.IsConcurrent && isInPair(m, r):
 			return id + " is concurrent, but keeps the lock inside a closes pair"
 		case r.Footprint.IsConcurrent:

@@ -73,6 +73,11 @@ func matchIn(m *model.Manifest, items []*item) []*item {
 	if group := find(m, last.group); group != nil && last.index < len(group.Footprint.Steps) && !isWaiting(group) {
 		last.Step = group.Footprint.Steps[last.index]
 	}
+	if last.group == "" && isPattern(&last) {
+		if step := selectTyped(m, last.Text); step.Text != "" { // without a match, the turn says that its commands are gone
+			last.Step = step
+		}
+	}
 	return slices.Concat(items[:len(items)-1], []*item{&last})
 }
 
@@ -119,7 +124,7 @@ func (s *Turns) explainEmpty(t turn) {
 // rememberTyped adds the names on the command line to s.reportable, so that FailName has a row even if a later load lacks them.
 func (s *Turns) rememberTyped() {
 	for _, id := range s.call.typed {
-		if r := find(s.run.Project.Whole, id); r != nil {
+		if r := find(s.run.Project.Whole, selectTyped(s.run.Project.Whole, id).IDs[0]); r != nil {
 			s.reportable = append(s.reportable, *r)
 		}
 	}

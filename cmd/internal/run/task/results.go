@@ -50,7 +50,7 @@ func (s *Turns) ExplainIdle(results []model.Result) string {
 		if hasRun(o) {
 			return ""
 		}
-		mayForce = mayForce || !s.call.Force && isForceable(command, o)
+		mayForce = mayForce || !s.isForced() && isForceable(command, o)
 	}
 	if len(s.Manifest.Resources) == 0 {
 		return strings.TrimPrefix(s.names[0], "exec#") + " did not run: it no longer exists after an earlier command"

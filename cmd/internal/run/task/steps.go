@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -31,11 +32,21 @@ type turn struct {
 func (c *Call) ExpandSteps(m *model.Manifest) []string {
 	c.turns, c.named = nil, map[string]bool{}
 	for _, id := range c.typed {
-		c.turns = append(c.turns, expand(m, []*item{{Step: model.Step{IDs: []string{id}}}})...)
+		c.turns = append(c.turns, expand(m, []*item{{Step: selectTyped(m, id)}})...)
 	}
 	names := listNames(c.turns)
 	c.addNamed(listMembers(m, names))
 	return names
+}
+
+// selectTyped returns the step for an id or a pattern on the command line. A command whose name has a * wins over the pattern.
+func selectTyped(m *model.Manifest, id string) model.Step {
+	if strings.Contains(id, "*") && find(m, id) == nil {
+		if ids := manifests.MatchCommands(m, id); ids != nil {
+			return model.Step{Text: id, IDs: ids}
+		}
+	}
+	return model.Step{IDs: []string{id}}
 }
 
 func listNames(turns []turn) (names []string) {

@@ -1,0 +1,58 @@
+package task
+
+import (
+	"slices"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// This file keeps the order of the entries under `tasks` when a call runs without the lock; see lock.go.
+
+// markListedEarlier marks each item that a group under `tasks` lists before an item which starts under the lock. A
+// marked item cannot start after the lock is released. The result is by index of the resource.
+func markListedEarlier(m *model.Manifest, mayBeLate func(*model.Resource) bool) []bool {
+	isMarked, isEarly := make([]bool, len(m.Resources)), make([]bool, len(m.Resources))
+	if !slices.ContainsFunc(m.Resources, func(r model.Resource) bool { return r.Footprint.IsRecipe }) {
+		return isMarked
+	}
+	for _, n := range m.Order {
+		r := &m.Resources[n]
+		if !r.Footprint.IsGroup {
+			isEarly[n] = r.Off == "" && !mayBeLate(r)
+			continue
+		}
+		for _, e := range slices.Backward(r.Upstream) {
+			if e.By == model.ByRequire {
+				isMarked[e.On] = isMarked[e.On] || isEarly[n] && r.Footprint.IsRecipe
+				isEarly[n] = isEarly[n] || isEarly[e.On]
+			}
+		}
+	}
+	return isMarked
+}
+
+// FindAfterLockFree returns the id of a resource in m that needs the lock if it is due, and that runs after a lock-free
+// task, or "". That task may make it due, as a generator does for a build.
+func FindAfterLockFree(m *model.Manifest) string {
+	hasLockFree := false
+	for _, n := range m.Order {
+		switch r := &m.Resources[n]; {
+		case r.Off != "", r.Footprint.IsGroup, r.Footprint.IsConcurrent:
+		case r.Footprint.IsLockFree:
+			hasLockFree = true
+		case hasLockFree:
+			return r.ID()
+		}
+	}
+	return ""
+}
+
+// FindLockFreeAmongServers returns the id of a lock-free task in m that would start at the same time as concurrent
+// commands if the call took no lock, or "".
+func (c *Call) FindLockFreeAmongServers(m *model.Manifest) string {
+	isLockFree := func(r model.Resource) bool { return r.Footprint.IsLockFree && r.Off == "" }
+	if n := slices.IndexFunc(m.Resources, isLockFree); n >= 0 && c.MayStartTogether(m) {
+		return m.Resources[n].ID()
+	}
+	return ""
+}
