@@ -100,7 +100,7 @@ func (s *Turns) use(m *model.Manifest) {
 	if named := find(m, s.names[0]); named != nil && !s.HasNext() && s.call.IsServer(named) {
 		s.call.Server = named.ID()
 	}
-	if s.call.Force {
+	if s.isForced() {
 		s.run.Project.Forced = s.members
 	}
 }
