@@ -16,7 +16,7 @@ const Separate = "separate"
 // left the manifest.
 func (f *Folder) ReadData() *model.RoleData {
 	n := parse.Lookup(f.File.Root, "data")
-	if n == nil || n.Kind != yaml.MappingNode {
+	if n == nil || parse.IsNull(n) {
 		return nil
 	}
 	return &model.RoleData{Exists: readText(n, "exists"), Rename: readText(n, "rename")}
