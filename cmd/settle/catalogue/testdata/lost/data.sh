@@ -13,12 +13,13 @@ fill() {
     -c 'CREATE TABLE orders AS SELECT id, md5(random()::text) FROM generate_series(1, 1000) id'
   mariadb blog -e 'CREATE TABLE posts AS SELECT seq, md5(rand()) AS body FROM seq_1_to_1000'
   chown nobody /srv/site
+  install -m 644 "$0" /usr/local/lib/data.sh # the user nobody must be able to read it
   for mode in wal delete; do
     file="/srv/site/$mode \$HOME [1].db"
     runuser -u nobody -- sqlite3 "$file" "PRAGMA journal_mode = $mode; CREATE TABLE transfers (id INTEGER PRIMARY KEY);
 CREATE TABLE accounts (id INTEGER PRIMARY KEY, balance, note);
 INSERT INTO accounts SELECT value, 0, randomblob(2000) FROM generate_series(1, 5000); $transfer"
-    systemd-run -q --unit "writer-$mode" --uid nobody sh "$0" write "$mode"
+    systemd-run -q --unit "writer-$mode" --uid nobody sh /usr/local/lib/data.sh write "$mode"
   done
 }
 
