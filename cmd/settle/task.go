@@ -168,7 +168,7 @@ func (c *taskCommand) prepare(ctx context.Context, j *job, l *scope.Project, pat
 			return refused
 		}
 		j.Task.PassesStdin, j.Task.IsRaw = !terminal.IsTerminal(os.Stdin), c.Raw
-		j.Task.HasParallel, j.Task.HasTerminal = c.Parallel != nil, j.Terminal != nil
+		j.Task.Parallel, j.Task.HasTerminal = *cmp.Or(c.Parallel, new(0)), j.Terminal != nil
 		j.Selection.Only = ids
 	}
 	j.Prepare(ctx, []*scope.Project{l})

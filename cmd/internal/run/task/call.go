@@ -19,7 +19,7 @@ type Call struct {
 
 	PassesStdin bool // the named commands inherit settle's standard input
 	IsRaw       bool // --raw
-	HasParallel bool // --parallel is given
+	Parallel    int  // the value of --parallel, or 0
 	HasTerminal bool // interactive commands get settle's terminal
 
 	// The run sets these; see lock.go.

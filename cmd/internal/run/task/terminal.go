@@ -1,6 +1,7 @@
 package task
 
 import (
+	"cmp"
 	"context"
 
 	"github.com/settle-cm/settle/model"
@@ -15,7 +16,7 @@ func (s *Turns) offerTerminal(act engine.Act) engine.Act {
 		return act
 	}
 	var mayOverlap map[string]bool
-	if s.call.HasParallel || s.run.Project.Whole.Parallel > 1 {
+	if cmp.Or(s.call.Parallel, s.run.Project.Whole.Parallel) > 1 {
 		mayOverlap = findUnordered(s.Manifest)
 	}
 	return func(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {

@@ -12,12 +12,12 @@ import (
 
 // StartsTogether reports whether the turn runs without the lock, and starts several concurrent commands at once.
 func (s *Turns) StartsTogether() bool {
-	return s.call.IsUnlocked.Load() && !s.call.HasParallel && countConcurrent(s.Manifest, s.isMember) > 1
+	return s.call.IsUnlocked.Load() && s.call.Parallel == 0 && countConcurrent(s.Manifest, s.isMember) > 1
 }
 
 // MayStartTogether reports whether any turn may start several concurrent commands at once. m is the selection of the call.
 func (c *Call) MayStartTogether(m *model.Manifest) bool {
-	return !c.HasParallel && countConcurrent(m, c.IsNamed) > 1
+	return c.Parallel == 0 && countConcurrent(m, c.IsNamed) > 1
 }
 
 func countConcurrent(m *model.Manifest, counts func(id string) bool) (count int) {
