@@ -12,8 +12,10 @@ func TestATaskGetsTheTypedAnswer(t *testing.T) {
 	d := startDesk(t, `
 - ask: {command: sh ask, environment: {WORD: "${var.word}"}}
 - seed: {command: "true", require: exec#ask}
+- other: {command: "true"}
+- both: {command: [], require: [exec#ask, exec#other]}
 - tty: {command: sh ask </dev/tty, environment: {WORD: "${var.word}"}}`, "ask", askScript)
-	for _, call := range []string{"ask", "-q seed", "tty", "--parallel 4 seed", "ask | cat"} {
+	for _, call := range []string{"ask", "-q seed", "tty", "--parallel 4 seed", "--parallel 1 both", "ask | cat"} {
 		d.runs("settle task " + call)
 		d.sees("Drop ***?")
 		d.types("no " + call)
@@ -44,6 +46,31 @@ func TestCommandsThatGetNoAnswer(t *testing.T) {
 			t.Errorf("%s: the command has found %q", line, got)
 		}
 	}
+}
+
+func TestARollbackCanAskForAPassword(t *testing.T) {
+	d := startDesk(t, `
+- good: {command: "true", undo: sh password}
+- bad: {command: touch broken, undo: sh password && rm broken}
+- declined: {command: "true", undo: sh password, interactive: false}`,
+		"password", `cat && printf 'Password: ' >/dev/tty && read -r word </dev/tty && echo "$word" >got`)
+
+	d.runs("settle task good && settle undo --yes")
+	d.sees("Password:")
+	d.types("by hand")
+	d.sees("exit=0")
+	d.has("got", "by hand\n")
+
+	d.runs("settle task declined && settle undo --yes")
+	d.sees("not undone", "exit=1")
+
+	writeFile(t, d.dir+"/settle.yaml", d.read("settle.yaml")+
+		"checks: {up: {command: test ! -e broken, covers: exec#bad, patience: 0s}}\n")
+	d.runs("settle task bad")
+	d.sees("Password:")
+	d.types("after a check")
+	d.sees("exit=1")
+	d.has("got", "after a check\n")
 }
 
 func TestRedirectedOutputOfATaskAtATerminal(t *testing.T) {

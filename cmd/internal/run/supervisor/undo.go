@@ -117,6 +117,8 @@ func (s *Supervisor) rollBack(ctx context.Context, record *undo.Record, order un
 		FollowsHold: len(s.holds) > 0 && !order.OnlyRefreshes,
 		Digester:    s.digester(),
 		ReadSums:    func() checkout.Sums { return s.sumInitialInputs(context.WithoutCancel(ctx)) },
+
+		OffersTerminal: s.run.IsTask,
 	})
 	s.undone = append(s.undone, result.Changed...)
 	s.logins.AfterUndo(ctx, order, result.Report.Stayed)
