@@ -161,8 +161,11 @@ func (r *run) admitValues() *exit.Refusal {
 			return nil
 		}
 		message := sums.describe(subscriber, owed[at].Since)
-		advice := "repeat that run first, or drop the refresh with settle forget " + shelltext.Quote(subscriber.ID()) +
-			"; then give each environment its own state, as with name: app-${var.env}"
+		id := shelltext.Quote(subscriber.ID())
+		advice := "if this run replaces that run, as with a new tag, drop the refresh with settle forget " + id +
+			", and deliver it with the new values by settle apply --refresh " + id +
+			"\nif that run was for another environment, repeat it first, " +
+			"and then give each environment its own state, as with name: app-${var.env}"
 		if r.Mode != mode.Plan {
 			return exit.Refuse(exit.Usage, "%s: %s\n%s", r.l.Report.Manifest, message, advice)
 		}
