@@ -52,6 +52,12 @@ func (named requests) check(names *names, link entry.Link, by model.EdgeKind, si
 			suggestion = "drop the reference or on_request, because any run may write the file of a fact with generate"
 		case in.Resources[dependent].Type == model.FactType:
 			suggestion = "replace notify by before"
+		case by == model.BySubscribe, by == model.ByNotify: // a subscriber cannot have on_request
+			suggestion = "drop the reference or on_request"
+			if in.Resources[first].Footprint.IsRecipe {
+				message = in.IDs[first] + " is a task, so " + in.IDs[dependent] + " cannot subscribe to it"
+				suggestion = "move it from tasks to resources, where settle apply runs it too"
+			}
 		case by == model.ByRequire:
 			suggestion += "; to set only the order, give " + in.IDs[first] + " before: " + in.IDs[dependent]
 		}
