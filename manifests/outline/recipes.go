@@ -34,6 +34,7 @@ func (w walker) walkRecipes(n *yaml.Node) {
 			w.visit(Item{Kind: Unread, Type: v, Name: name})
 			continue
 		}
+		w.splitArguments(properties)
 		w.addImplied(name, properties)
 		w.visit(Item{Kind: Resource, Type: v, Name: name, Properties: properties, IsRecipe: true})
 	}
@@ -91,6 +92,31 @@ func findRecipeMistake(v *schema.Vocabulary, name, properties *yaml.Node) (*yaml
 }
 
 func isEmptyText(n *yaml.Node) bool { return n != nil && n.Kind == yaml.ScalarNode && n.Value == "" }
+
+// splitArguments replaces a string under `arguments` by the list of its words. A single word with an expression stays
+// as it is, because its value may be a list.
+func (w walker) splitArguments(properties *yaml.Node) {
+	for at := 1; at < len(properties.Content); at += 2 {
+		key, n := parse.Target(properties.Content[at-1]), parse.Target(properties.Content[at])
+		if key.Value != "arguments" || n.Kind != yaml.ScalarNode || parse.IsNull(n) {
+			continue
+		}
+		literal, hasExpression := value.AsPattern(n.Value), value.HasExpression(n.Value)
+		if hasExpression && len(strings.Fields(literal)) < 2 {
+			continue
+		}
+		if hasExpression || strings.ContainsAny(literal, `"'\`) {
+			w.refuse(n, "a string under arguments is split at each space, so its words cannot have quotes, \\ or ${…}",
+				`write a list, as in [-k, "not slow"]`)
+			continue
+		}
+		words := newNode(n, yaml.SequenceNode, "!!seq")
+		for _, word := range strings.Fields(n.Value) {
+			words.Content = append(words.Content, newText(n, word))
+		}
+		properties.Content[at] = words
+	}
+}
 
 // addImplied adds the properties that a task has unless it sets them.
 func (w walker) addImplied(name, properties *yaml.Node) {

@@ -14,6 +14,9 @@ func renderRecipe(v *schema.Vocabulary, body *model.Body, dir string) []*yaml.No
 	hasText := body.Has("command") && body.Values["command"].Shape == model.Scalar
 	for key, under := range parse.Pairs(renderProperties(v, body, dir)) {
 		isShell := key.Value == "provider" && under.Value == "shell" && hasText
+		if key.Value == "arguments" && under.Kind == yaml.ScalarNode { // loading would split a string
+			under = &yaml.Node{Kind: yaml.SequenceNode, Style: yaml.FlowStyle, Content: []*yaml.Node{under}}
+		}
 		if key.Value != "on_request" && !isShell {
 			properties.Content = append(properties.Content, key, under)
 		}
