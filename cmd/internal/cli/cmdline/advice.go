@@ -175,6 +175,9 @@ func explainUnknownWord(node *kong.Node, said, word, near string, extensions []s
 	if len(takers) > 0 {
 		near = "it is a flag of settle " + strings.Join(takers, ", ")
 	}
+	if near == "" && node.Name == "task" {
+		near = "to pass it to the task, write -- before it"
+	}
 	return model.Advice{Message: message, Suggestion: near}
 }
 
