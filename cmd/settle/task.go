@@ -195,12 +195,12 @@ func (c *taskCommand) list(a *app, path string) []exit.Ending {
 
 // findTasks returns the id of the command for each name, alias or id in names, and each pattern with its type.
 func findTasks(m *model.Manifest, names []string, path string) (ids []string, refused *exit.Refusal) {
-	byName := map[string]string{}
+	byName, takesArguments := map[string]string{}, map[string]bool{}
 	var known []string
 	for n := range m.Resources {
 		if r := &m.Resources[n]; r.Type == "exec" {
 			byName[r.Alias], byName[r.AliasID()], byName[r.Name], byName[r.ID()] = r.ID(), r.ID(), r.ID(), r.ID()
-			known = append(known, r.Name)
+			known, takesArguments[r.ID()] = append(known, r.Name), r.Footprint.TakesArguments
 		}
 	}
 	for _, name := range names {
@@ -217,6 +217,9 @@ func findTasks(m *model.Manifest, names []string, path string) (ids []string, re
 		}
 		if meant := spelling.Suggest(name, known); meant != "" {
 			return nil, exit.Refuse(exit.Usage, "%s has no command %q; did you mean %q?", path, name, meant)
+		}
+		if len(ids) > 0 && takesArguments[ids[len(ids)-1]] {
+			return nil, exit.Refuse(exit.Usage, "%s has no command %q: to pass it as an argument, write -- before it", path, name)
 		}
 		return nil, exit.Refuse(exit.Usage, "%s has no command %q: settle task lists the commands", path, name)
 	}
