@@ -181,7 +181,10 @@ func (d *declaration) decideEnable(u units.Unit, in situation, w *work) error {
 	switch u.File {
 	case "enabled":
 		in.links.follow(u, w)
-	case "static": // see listUnmet
+	case "static":
+		if isStartedByOthers(u) { // otherwise see listUnmet
+			w.warnings = append(w.warnings, d.unit+" has no [Install] section and cannot be enabled: other units start it")
+		}
 	case "generated": // its generator may start it at boot
 		w.warnings = append(w.warnings, d.unit+" is generated from other configuration, such as /etc/fstab, and cannot be enabled: change that configuration")
 	case "indirect", "alias":
@@ -202,10 +205,16 @@ func (d *declaration) decideEnable(u units.Unit, in situation, w *work) error {
 
 // listUnmet returns the differences between a unit and its declaration that no step repairs.
 func (d *declaration) listUnmet(u units.Unit) []string {
-	if !isTrue(d.enable) || u.File != "static" {
+	if !isTrue(d.enable) || u.File != "static" || isStartedByOthers(u) {
 		return nil
 	}
 	return []string{d.unit + " has no [Install] section and cannot be enabled: add that section, or drop enable if other units start it"}
+}
+
+// isStartedByOthers reports whether a static unit needs no [Install] section. A package starts its static units by other
+// means, such as its own symlinks (dbus), udev (qemu-guest-agent) or D-Bus (polkit), which systemd shows only in part.
+func isStartedByOthers(u units.Unit) bool {
+	return u.IsTriggered || strings.HasPrefix(strings.TrimPrefix(u.Fragment, "/usr"), "/lib/")
 }
 
 func (d *declaration) decideDisable(u units.Unit, l links, w *work) {

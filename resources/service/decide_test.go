@@ -175,6 +175,26 @@ func TestEnablingWhatCannotBeEnabledIsReported(t *testing.T) {
 	}
 }
 
+func TestAStaticUnitThatOthersStartIsNotUnmet(t *testing.T) {
+	for _, c := range []struct {
+		fragment             string
+		isTriggered, isUnmet bool
+	}{
+		{fragment: "/lib/systemd/system/x.service"},
+		{fragment: "/usr/lib/systemd/system/x.service"},
+		{fragment: "/etc/systemd/system/x.service", isTriggered: true},
+		{fragment: "/etc/systemd/system/x.service", isUnmet: true},
+		{fragment: "/usr/local/lib/systemd/system/x.service", isUnmet: true},
+	} {
+		d, u := &declaration{unit: "x.service", ensure: "any", enable: yes()}, unitIn("active", "running", "static")
+		u.Fragment, u.IsTriggered = c.fragment, c.isTriggered
+		w, err := d.decide(u, situation{})
+		if unmet := d.listUnmet(u); err != nil || (unmet != nil) != c.isUnmet || (w.warnings != nil) == c.isUnmet {
+			t.Errorf("%+v: unmet %q, warnings %q, error %v", c, unmet, w.warnings, err)
+		}
+	}
+}
+
 func TestRecentRestartWarns(t *testing.T) {
 	for up, want := range map[time.Duration]string{
 		2 * time.Minute: "x.service ended by itself and was restarted 2m0s ago (NRestarts 3): see journalctl -u x.service", time.Hour: "",
