@@ -6,6 +6,7 @@ import (
 	"net/netip"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/settle-cm/settle/model"
@@ -19,14 +20,23 @@ import (
 type sshdAdviser struct {
 	env      *kit.Env
 	accounts *passwd.Database
+	declared *sync.Map // the paths of the sshd files whose whole content is declared
+}
+
+func (a sshdAdviser) isDeclared(file string) bool {
+	_, found := a.declared.Load(file)
+	return found
 }
 
 // watch sets b.Footprint.Review and Advise for an sshd configuration file, or for the part of it in text.
 func (a sshdAdviser) watch(b *model.Body, file string, text *string) {
+	if text == nil {
+		a.declared.Store(file, true)
+	}
 	d := sshd.Declaration{File: file, Text: text}
 	d.IsPlaced = text != nil && b.Text("insert_after") != ""
 	b.Footprint.Review = func(ctx context.Context, ahead *model.Foresight) []string {
-		findings := reviewSSHD(file, text, ahead)
+		findings := a.review(file, text, ahead)
 		if !d.IsOfThisMachine() || ahead.ChangesBelow(sshd.Dir) { // sshd and systemd know only the present files
 			return findings
 		}

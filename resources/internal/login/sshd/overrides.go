@@ -48,15 +48,21 @@ func Foresee(dir string, ahead *model.Foresight) Overlay {
 
 // FindOverrides returns a message for each setting in file that another line overrides. If text is not nil, only that part
 // of the file is checked. ahead is the planned state, or nil after an apply.
-func FindOverrides(file string, text *string, ahead *model.Foresight) (findings []string) {
+//
+// A whole sshd_config has the defaults for its drop-ins, so a drop-in for which isDeclared returns true may override it.
+func FindOverrides(file string, text *string, ahead *model.Foresight, isDeclared func(string) bool) (findings []string) {
 	dir := strings.TrimSuffix(path.Dir(file), "/sshd_config.d")
 	left := Foresee(dir, ahead)
 	if left == nil {
 		return nil
 	}
 	all := left.Read(dir+"/sshd_config", dir)
+	hasDefaults := text == nil && file == dir+"/sshd_config"
 	for _, s := range selectOwn(all, file, text) {
 		winner := findWinner(all, s)
+		if hasDefaults && isDeclared(winner) {
+			continue
+		}
 		if winner != "" && (winner != file || text != nil) {
 			findings = append(findings, fmt.Sprintf("sshd ignores this %s, because it first reads another value in %s: change it there, or set it earlier", s.name, winner))
 		}
