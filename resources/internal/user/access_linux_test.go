@@ -21,8 +21,10 @@ func (m box) testAccess(t *testing.T) {
 		{"", withKey("kim", ""), "also accepts the keys in /home/kim/.ssh/authorized_keys2"}, // the first run has left them
 		{"echo AuthorizedKeysFile .ssh/authorized_keys >/etc/ssh/sshd_config.d/keys.conf", withKey("kim", ""), silent},
 		{"echo AuthorizedKeysFile /etc/keys/%u >/etc/ssh/sshd_config.d/keys.conf", withKey("kim", ""), "sshd does not read"},
+		{"", "- authorized_key: [{a: {user: kim, key: '" + keyA + "'}}]", "sshd does not read"},
 		{"", withKey("kim", "") + "- file: [{/etc/keys/kim: {content: '" + keyA + "', parents: true}}]", silent},
 		{"rm /etc/keys/kim; sed -i '1i Match Group kim' /etc/ssh/sshd_config.d/keys.conf", withKey("kim", ""), "sshd does not read"},
+		{"", withKey("kim", "") + "- file: [{/etc/ssh/sshd_config.d/keys.conf: {ensure: absent, require: user#kim}}]", silent},
 		{"echo AllowUsers root >/etc/ssh/sshd_config.d/keys.conf", withKey("kim", ""), "AllowUsers in sshd_config keeps kim out"},
 		{"rm /etc/ssh/sshd_config.d/keys.conf /home/kim/.ssh/authorized_keys2; chmod 775 /home/kim", withKey("kim", ""), silent},
 		{"chgrp users /home/kim", withKey("kim", ""), `others may write to /home/kim (mode 0775); set mode: "0755"`},
