@@ -13,7 +13,7 @@ import (
 // exitCodes are all exit codes that settle has of its own.
 var exitCodes = []manpage.Entry{
 	{Name: "0", Meaning: "the machine is as declared, with or without changes"},
-	{Name: "1", Meaning: "a resource failed and that was not ignored, a check failed, or a change was undone or held"},
+	{Name: "1", Meaning: "a resource failed and that was not ignored, a check failed, a difference is unmet, or a change was undone or held"},
 	{Name: "2", Meaning: "with --detailed-exitcode: apply changed something, or plan found something to do"},
 	{Name: "64", Meaning: "wrong usage"},
 	{Name: "65", Meaning: "the manifest is invalid"},

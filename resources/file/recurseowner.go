@@ -104,7 +104,8 @@ func (t *treeAttribute) Check(ctx context.Context, ask model.Ask) (model.Decisio
 // noteFindings adds warnings and notes about files that the change skips or makes world-readable.
 func (t *treeAttribute) noteFindings(d *model.Decision, found strays) {
 	if len(found.shared) > 0 {
-		d.Unmet = append(d.Unmet, "recurse_"+t.name+" leaves files that have other names (hard links) outside of the directory: "+model.ListPaths(found.shared))
+		d.Unmet = append(d.Unmet, "recurse_"+t.name+" leaves files that have other names (hard links) outside of the directory: "+
+			model.ListPaths(found.shared)+"; replace them with copies, or set their "+t.name+" by hand")
 	}
 	if len(found.checkouts) > 0 {
 		d.Notes = append(d.Notes, "recurse_owner leaves a declared checkout to its resource; set user there: "+model.ListPaths(found.checkouts))

@@ -128,7 +128,8 @@ func (r *repository) renew(ctx context.Context, s *state, effect *model.Effect) 
 	}
 	if err != nil {
 		effect.Reason = "its keyring stays"
-		effect.Unmet = append(effect.Unmet, "the key has expired, and was not renewed: "+err.Error())
+		effect.Unmet = append(effect.Unmet, "the key has expired, and was not renewed: "+err.Error()+
+			"; declare the publisher's current key, or remove the repository")
 		return
 	}
 	s.keyring.wanted, effect.Reason = keyring, "the expired key was downloaded again"

@@ -154,7 +154,7 @@ func (c *comparison) judgeKeyFiles(files []kit.File, server sshd.Login) (err err
 			fault = cmp.Or(fault, c.findFaultOfHome(c.have.Home, server.Settings))
 		}
 		if !isOwn && f.State.Mode&readable == 0 || server.StrictModes && (!isOwn && f.State.UID != 0 || f.State.Mode&writableByOthers != 0) {
-			fault = cmp.Or(fault, "sshd ignores "+f.Path+" because of its owner or mode")
+			fault = cmp.Or(fault, "sshd ignores "+f.Path+" because of its owner or mode; set them with file")
 		}
 		if fault == "" || server.HasOtherKeys {
 			return nil

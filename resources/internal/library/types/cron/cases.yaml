@@ -29,6 +29,11 @@
     - do: sed -i 's/root report/root other/' /etc/cron.d/settle-report
       shows: [command other → report]
       undone: grep other /etc/cron.d/settle-report
+    - do: | # without cron, the job is unmet
+        mv /usr/sbin/cron /usr/bin/crontab .; settle plan >plan && code=0 || code=$?
+        mv cron /usr/sbin; mv crontab /usr/bin
+        test "$code" = 1; grep 'unmet/cron#report .*cron is not installed' plan
+      stable: true
     - do: echo '@hourly root second' >>/etc/cron.d/settle-report
       shows: [was edited]
     - {do: "sed -i 's/0 4 /0 24 /' settle.yaml", refused: the hour in schedule}

@@ -16,6 +16,10 @@
     - do: iptables -P INPUT ACCEPT; ip6tables -F ufw6-user-input; systemctl disable ufw
       shows: [policy for INPUT is ACCEPT, its rules for IPv6, it does not start at boot]
       verify: iptables -S | grep -e '-P INPUT DROP' && ip6tables -S ufw6-user-input | grep 22 && systemctl is-enabled ufw
+    - do: |
+        systemctl mask ufw; settle apply >out && exit 1; grep 'unmet/ufw#firewall .*is masked' out
+        systemctl unmask ufw
+      stable: true
     - {do: ufw default allow incoming, shows: [incoming allow → deny], undone: "iptables -S | grep -e '-P INPUT ACCEPT'"}
     - {do: "sed -i 's/action: limit/ensure: absent/' settle.yaml", refused: this would close port 22 of sshd}
     - {do: "sed -i 's/ensure: absent/action: deny/' settle.yaml", refused: this would close port 22 of sshd}

@@ -36,6 +36,12 @@
   verify: ufw show added | grep 25,587
   then:
     - {do: "sed -i 's/25,587/587,25/; s,10.2.2.2,&/32,' settle.yaml; settle apply --prune --detailed-exitcode", stable: true}
+    - do: | # a stricter rule for the same packets
+        echo 'resources: [ufw_rule: [hidden: {port: 80, protocol: tcp}]]' >hidden.yaml
+        ufw allow 80/tcp; ufw insert 1 deny WWW
+        settle apply --no-state hidden.yaml >out && exit 1; grep 'unmet/ufw_rule#hidden .*it has no effect' out
+        ufw delete deny WWW; settle apply --no-state hidden.yaml; ufw delete allow 80/tcp
+      stable: true
     - do: | # a list that is not access spares the rule that it has found
         ufw deny 7001
         echo 'resources: [ufw_rule: [mixed: {action: deny, port: [7001, 7002]}]]' >mixed.yaml; settle apply mixed.yaml
