@@ -16,7 +16,7 @@ const stateItem = "@item="
 
 // listItems returns a word of LastState for each declared item of the lists with `adds: true`. It omits secrets.
 func (r *resource) listItems() (words []string) {
-	if r.Absent || r.sensitive {
+	if r.Absent {
 		return nil
 	}
 	for _, p := range r.Properties {
@@ -24,11 +24,18 @@ func (r *resource) listItems() (words []string) {
 		if !p.Adds || p.Secret || !isDeclared {
 			continue
 		}
-		for _, item := range slices.DeleteFunc(toItems(declared, p), r.isRedacted) {
+		for _, item := range slices.DeleteFunc(toItems(declared, p), r.isSecretItem) {
 			words = append(words, formatItem(p.Name, item))
 		}
 	}
 	return words
+}
+
+// isSecretItem reports whether LastState must omit an item. Apart from URLs, the lists of library types contain only names
+// and rights, so `sensitive` does not keep a deleted right in force.
+func (r *resource) isSecretItem(item string) bool {
+	mayBeSecret := r.Dir != "" || strings.Contains(item, "://")
+	return r.isRedacted(item) || r.sensitive && mayBeSecret
 }
 
 func formatItem(property, item string) string {

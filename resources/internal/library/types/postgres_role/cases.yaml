@@ -68,7 +68,7 @@
       refused: has to stay a superuser
     # A deleted membership is revoked, and the membership that was given by hand stays.
     - resources: |
-        - postgres_role: [reader: {member_of: [pg_read_all_data, pg_signal_backend]}]
+        - postgres_role: [reader: {member_of: [pg_read_all_data, pg_signal_backend], sensitive: true}]
     - resources: |
         - postgres_role: [reader: {member_of: [pg_signal_backend]}]
       do: su postgres -c "psql -Xq -c 'GRANT pg_monitor TO reader'"
