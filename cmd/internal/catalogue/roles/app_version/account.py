@@ -31,14 +31,18 @@ def find_account() -> pwd.struct_passwd:
 def is_of_user(directory: Path) -> bool:
     try:
         return directory.stat().st_uid == find_account().pw_uid
-    except KeyError:
+    except (KeyError, FileNotFoundError):
         return False
 
 
 def hand_over(directory: Path) -> None:
-    account = find_account()
     if not is_of_user(directory):
-        subprocess.run(["chown", "-hR", f"{account.pw_uid}:{account.pw_gid}", f"{directory}/"], check=True)
+        change_owner(directory)
+
+
+def change_owner(directory: Path) -> None:
+    account = find_account()
+    subprocess.run(["chown", "-hR", f"{account.pw_uid}:{account.pw_gid}", f"{directory}/"], check=True)
 
 
 def write_ssh_wrapper() -> Path:

@@ -1,15 +1,16 @@
-"""Keeps other users from reading a secret of environment that a build has written into the code."""
+"""Keeps other users from reading a secret of environment that a build or migration has written into the code."""
 from __future__ import annotations
 
 import os
 import re
-from collections.abc import Iterator
-from contextlib import contextmanager
+from pathlib import Path
 from urllib.parse import unquote
 
-from account import find_account, run_as_user
+from account import change_owner, find_account, is_of_user, run_as_user
+from common import BASE
 from version import Settings, Version
 
+SEARCHED = "searched"  # a stamp beside the code. Its owner is the user who can read the private files
 SHORTEST_SECRET = 12  # a shorter text also occurs by chance, and nginx would then refuse a static file
 URL_PASSWORD = re.compile(r"://[^/@:\s]*:([^/@\s]+)@")
 
@@ -17,35 +18,49 @@ URL_PASSWORD = re.compile(r"://[^/@:\s]*:([^/@\s]+)@")
 CLOSE_FILES = r"""
 { LC_ALL=C grep -rlaFZ -f <(printf %s "$SECRETS") . || [ $? = 1 ]; } | while IFS= read -rd '' file; do
   chmod go= "$file"
-  printf '\n@note=%q contains a secret of environment, so only %s can read it\n' "${file#./}" "$USER"
+  printf '\n@note=%q contains a secret of environment, so only %s can read it%s\n' "${file#./}" "$USER" "$ADVICE"
 done
 """
 
 
 def list_secrets(settings: Settings) -> list[str]:
-    """Returns the lines of the secret values that a build gets, and the passwords of URLs, which a build may parse."""
-    if not settings.build or settings.build_environment is not None:
+    """Returns the lines of the secrets that a build or migration gets, and the passwords of URLs, which it may parse."""
+    if not settings.migrate and not (settings.build and settings.build_environment is None):
         return []
     names = os.environ.get("SETTLE_HIDDEN_environment", "").splitlines()
-    texts = [settings.environment[name] for name in names]
-    for value in settings.environment.values():
-        for password in URL_PASSWORD.findall(value):
-            texts += [value, password, unquote(password)]
+    exempt = (settings.build_environment or {}).values()
+    texts = []
+    for name, value in settings.environment.items():
+        passwords = URL_PASSWORD.findall(value)
+        if value not in exempt and (passwords or name in names):
+            texts += [value, *passwords, *map(unquote, passwords)]
     lines = [line.strip() for text in texts for line in text.splitlines()]
     return [line for line in lines if len(line) >= SHORTEST_SECRET and not line.startswith("-----")]  # a PEM header
 
 
-@contextmanager
-def keep_secrets_private(version: Version) -> Iterator[None]:
-    """Closes the directory of a build to other users while it runs, and afterwards each file that has a secret."""
-    secrets = list_secrets(version.settings)
-    if not secrets:
-        yield
-        return
-    home = version.locate()
-    os.chown(home, 0, find_account().pw_gid)
-    home.chmod(0o750)
-    yield
-    run_as_user("the search for secrets", CLOSE_FILES, home / "code", {"SECRETS": "\n".join(secrets)})
-    home.chmod(0o755)
-    os.chown(home, 0, 0)
+def close_until_searched(version: Version) -> None:
+    """Closes the directory of a new build to other users. protect_builds opens it."""
+    if list_secrets(version.settings):
+        os.chown(version.locate(), 0, find_account().pw_gid)
+        version.locate().chmod(0o750)
+
+
+def list_unprotected(settings: Settings, stamp: str) -> list[Path]:
+    """Returns the builds with this stamp that were not searched, or whose private files belong to a previous user."""
+    has_secrets = bool(list_secrets(settings))
+    homes = [path.parent for path in BASE.glob(f"commits/*/{stamp}") if path.with_name("code").is_dir()]
+    return [home for home in homes if (has_secrets or (home / SEARCHED).exists()) and not is_of_user(home / SEARCHED)]
+
+
+def protect_builds(version: Version) -> None:
+    """Makes each file that contains a secret private to the application's user, in the new build and the kept ones."""
+    secrets = "\n".join(list_secrets(version.settings))
+    for home in list_unprotected(version.settings, "built"):
+        change_owner(home / "code")  # root may have left a file there, which the user could not change
+        if secrets and not (home / SEARCHED).exists():
+            advice = "; other users could read it until now, so change the secret" if (home / "used").exists() else ""
+            run_as_user("the search for secrets", CLOSE_FILES, home / "code", {"SECRETS": secrets, "ADVICE": advice})
+        (home / SEARCHED).touch()
+        os.chown(home / SEARCHED, find_account().pw_uid, -1)
+    version.locate().chmod(0o755)
+    os.chown(version.locate(), 0, 0)

@@ -51,9 +51,19 @@
             user: daemon
             environment: {DATABASE: "postgres://shop:long%20enough-word@db/shop", PLAIN: a-public-setting}
             build: echo "$DATABASE" >'the url'; echo long enough-word >parsed; stat -c %a .. >during
+            migrate: echo "$DATABASE" >cached
   verify: |
     cd /opt/settle-app/closed/current
-    test "$(stat -c %a 'the url' parsed page ../code/.. | xargs) $(cat during)" = "400 400 444 755 750"
+    test "$(stat -c %a 'the url' parsed cached page ../code/.. | xargs) $(cat during)" = "400 400 400 444 755 750"
+  then:
+    # An earlier release has left the build readable.
+    - do: rm /opt/settle-app/closed/commits/*/searched; chmod go+r /opt/settle-app/closed/current/parsed
+      shows: [built files with a secret become private to daemon]
+      verify: test "$(stat -c %a /opt/settle-app/closed/current/parsed)" = 400
+    # The private files follow a change of user, and its undo.
+    - do: "sed -i 's/user: daemon/user: bin/' settle.yaml"
+      verify: runuser -u bin -- cat /opt/settle-app/closed/current/parsed
+      undone: runuser -u daemon -- cat /opt/settle-app/closed/current/parsed
   edit: echo second >top/page; tar -czf web.tar.gz top
-  drift: rm -r /opt/settle-app/closed/commits
+  drift: rm -r /opt/settle-app/closed/commits /opt/settle-app/closed/migrated
   pruned: test ! -e /opt/settle-app/closed/version

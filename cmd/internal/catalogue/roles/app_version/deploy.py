@@ -11,7 +11,7 @@ from pathlib import Path
 
 import artifact
 from account import hand_over, is_of_user, run_as_user
-from build_secrets import keep_secrets_private
+from build_secrets import close_until_searched, protect_builds
 from common import BASE, DATA, DOWNLOADS, IS_UNDOING, Failure, read_property
 from remote import fetch, read_origin
 from version import Version
@@ -43,6 +43,7 @@ def prepare(version: Version, running: Version | None) -> Path:
     record_release(version, read_declared_source())
     if version.needs_migration():
         migrate(version)
+    protect_builds(version)
     if not (version.locate() / "used").exists():
         run_as_user("chmod", "chmod -R a-w .", version.locate() / "code", {})
     directory = write_version(version)
@@ -72,8 +73,8 @@ def build(version: Version) -> None:
             fetch(read_property("url"), version.commit, home / "code")
         hand_over(home / "code")
         link_shared(version)
-        with keep_secrets_private(version):
-            run_as_user("build", settings.build, version.locate_cwd(), settings.list_build_variables())
+        close_until_searched(version)
+        run_as_user("build", settings.build, version.locate_cwd(), settings.list_build_variables())
         stamp(home / "built")
     except Exception:
         remove_commit(home)  # it may have filled the disk of the running version

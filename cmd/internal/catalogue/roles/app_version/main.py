@@ -1,7 +1,7 @@
 #!/usr/bin/python3 -BS
 """Answers settle's verbs get, set and remove for the version of an application. /opt/settle-app/NAME has:
 
-    commits/ID/code     a commit or an artifact, built once. Beside it are the stamps built and used, and the file release
+    commits/ID/code     a commit or an artifact, built once. Beside it are the stamps built, searched and used, and the file release
     migrated/ID         the stamp of a commit's migration
     versions/RANDOM     start, environment, settings.json, and the link code
     version             the link to the running version, which is the only thing that a switch changes
@@ -17,10 +17,12 @@ import os
 import shutil
 import subprocess
 import sys
+from contextlib import suppress
 from dataclasses import asdict
 
 import artifact
 from account import is_of_user
+from build_secrets import SEARCHED, list_unprotected
 from common import BASE, DATA, DOWNLOADS, IS_UNDOING, Failure, read_property
 from deploy import prepare, remove_versions, switch
 from remote import NoAnswer, read_origin
@@ -52,6 +54,10 @@ def list_former(running: Version) -> list[str]:
     former = ["commit=" + running.commit, "system=" + running.system]
     if running.artifact:
         former += ["former_artifact=" + running.artifact, f"former_strip={running.strip}"]
+    searched = running.locate() / SEARCHED
+    if searched.exists() and not is_of_user(searched):
+        with suppress(KeyError):  # the account is gone
+            former.append("user=" + searched.owner())
     if running.is_whole:
         former.append("former_whole=true")
     if settings.build_environment is None:
@@ -183,6 +189,8 @@ def describe_work(running: Version | None, wanted: Version) -> list[str]:
         work.append("its code is missing")
     elif not wanted.settings.command and has_foreign_data():  # with a command, systemd hands the data over
         work.append(f"{DATA} goes to {read_property('user')}")
+    elif list_unprotected(wanted.settings, "used"):
+        work.append(f"built files with a secret become private to {read_property('user')}")
     if running:
         work += describe_optional(running.settings, wanted.settings)
     if wanted.settings.build and not wanted.is_built():
