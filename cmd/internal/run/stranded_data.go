@@ -2,6 +2,7 @@ package run
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -20,6 +21,7 @@ func (r *run) admitRenames(ctx context.Context) *exit.Refusal {
 		return nil
 	}
 	leaving, arriving := compareInstances(r.l.Whole, r.state.Creations)
+	var reasons []string // all at once, because the application is stopped while its data is moved
 	for _, in := range r.l.Whole.Instances {
 		if !isGuarded(in) || !arriving[in.Ref.String()] || len(leaving[in.Type]) == 0 {
 			continue
@@ -28,12 +30,15 @@ func (r *run) admitRenames(ctx context.Context) *exit.Refusal {
 			continue
 		}
 		for _, previous := range leaving[in.Type] {
-			if refused := r.admitReplacement(ctx, previous, in); refused != nil {
-				return refused
+			if reason := r.explainStranding(ctx, previous, in); reason != "" {
+				reasons = append(reasons, reason)
 			}
 		}
 	}
-	return nil
+	if len(reasons) == 0 {
+		return nil
+	}
+	return exit.Refuse(exit.Invalid, "%s", strings.Join(reasons, " -- also, "))
 }
 
 // compareInstances returns the instances that the last apply declared and m does not, by type, and the ids of the
@@ -63,9 +68,9 @@ func compareInstances(m *model.Manifest, records []*model.Creation) (map[string]
 	return leaving, arriving
 }
 
-// admitReplacement refuses the empty instance next if previous has data. If the test fails, only an apply is refused,
-// because a plan may lack the rights for it.
-func (r *run) admitReplacement(ctx context.Context, previous model.Ref, next model.Instance) *exit.Refusal {
+// explainStranding returns why the empty instance next may not replace previous, or "". If the test for data fails, only
+// an apply is refused, because a plan may lack the rights for it.
+func (r *run) explainStranding(ctx context.Context, previous model.Ref, next model.Instance) string {
 	name := previous.Name[strings.LastIndex(previous.Name, "/")+1:] // a nested instance has its role's id as a prefix
 	hasData, err := resources.HasData(ctx, r.World(), next.Data, name)
 	rename := strings.NewReplacer("$1", shelltext.Quote(name), "$2", shelltext.Quote(next.DataName))
@@ -74,10 +79,10 @@ func (r *run) admitReplacement(ctx context.Context, previous model.Ref, next mod
 	switch {
 	case hasData:
 		const message = "%s: %s leaves the manifest with its data, and %s would start empty; %s"
-		return exit.Refuse(exit.Invalid, message, next.Pos, previous, next.Ref, advice)
+		return fmt.Sprintf(message, next.Pos, previous, next.Ref, advice)
 	case err != nil && r.Mode == mode.Apply:
 		const message = "%s: %s leaves the manifest, %s may start empty, and the test for data has failed (%v); %s"
-		return exit.Refuse(exit.Invalid, message, next.Pos, previous, next.Ref, err, advice)
+		return fmt.Sprintf(message, next.Pos, previous, next.Ref, err, advice)
 	}
-	return nil
+	return ""
 }

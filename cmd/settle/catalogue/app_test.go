@@ -24,7 +24,7 @@ func (w web) isolateBuild(t *testing.T) {
 		kept  = "the build is kept"
 	)
 	declare := func(key, more string) {
-		w.declare(t, `app: [built: {code: {url: /srv/git/built}, build: 'echo "build saw $KEY,$API." >seen',`+
+		w.declare(t, `app: [built: {separate: true, code: {url: /srv/git/built}, build: 'echo "build saw $KEY,$API." >seen',`+
 			` migrate: 'echo "migrate saw $KEY,$API."', environment: {KEY: `+key+"}, "+more+"}]")
 	}
 	declare("first", "")
@@ -87,7 +87,7 @@ ssh-keygen -qN '' -t ed25519 -f key; install -D -m 644 key.pub /home/forge/.ssh/
 systemctl start systemd-user-sessions # until then, only root can log in
 echo "127.0.0.1 $(cat /etc/ssh/ssh_host_ed25519_key.pub)" >known_hosts`, 0)
 	w.declare(t,
-		"app: [private: {code: {url: /home/forge/code.git}, build: 'git clone -q forge@127.0.0.1:code.git library',"+
+		"app: [private: {separate: true, code: {url: /home/forge/code.git}, build: 'git clone -q forge@127.0.0.1:code.git library',"+
 			" build_environment: {PATH: /usr/bin}, command: sleep infinity}]",
 		`file:
     - defaults: {owner: private, mode: "0600", parents: true, before: app_version#private}

@@ -99,7 +99,7 @@ rm -r /opt/settle-app/wiki/migrated; settle apply; test -e /var/lib/app-wiki/run
 func (w web) swapPorts(t *testing.T) {
 	t.Helper()
 	declare := func(first, second string) {
-		const command = "command: 'exec python3 -m http.server --bind 127.0.0.1 $PORT', port: "
+		const command = "separate: true, command: 'exec python3 -m http.server --bind 127.0.0.1 $PORT', port: "
 		w.declare(t, "app: [left: {"+command+first+"}, right: {"+command+second+"}]")
 	}
 	declare("8101", "8102")

@@ -271,16 +271,15 @@ systemctl daemon-reload; systemctl reset-failed`, 0, "the certificate of due was
 
 func (w web) renameApp(t *testing.T) {
 	t.Helper()
-	w.declare(t, "app: [notes: {command: sleep infinity}]")
+	w.declare(t, "app: [notes: {command: sleep infinity, separate: true}]")
 	w.expect(t, "settle apply; runuser -u notes touch /var/lib/app-notes/data", 0)
 	w.declare(t, "app: [notes: {command: sleep infinity, user: daemon}]")
 	w.expect(t, "settle apply; stat -c '%n %U %a' /var/lib/app-notes /var/lib/app-notes/data", 0, "notes daemon 750", "data daemon")
 	w.declare(t, "app: [memos: {command: sleep infinity}]")
-	t.Log(w.expect(t, "settle plan", 0, "/var/lib/app-notes"))
-	t.Log(w.expect(t, "settle apply", 0, "/var/lib/app-notes"))
-	// The guide moves the data before the apply.
+	w.expect(t, "settle plan", 65, "app#notes leaves the manifest with its data")
 	w.declare(t, "app: [diary: {command: sleep infinity}]")
-	w.expect(t, "mv -T /var/lib/app-notes /var/lib/app-diary; settle apply; stat -c '%n %U' /var/lib/app-diary/data", 0, "data diary")
+	w.expect(t, `settle apply >out 2>&1 || sh -ec "$(sed -n 's/.*on this host: //p' out)"`, 0)
+	w.expect(t, "settle apply; stat -c '%n %U' /var/lib/app-diary/data", 0, "data diary")
 
 	w.save(t, "app.yaml", "resources: [app: [diary: {command: a}]]\n")
 	w.save(t, "backup.yaml", `resources: [backup: [main: {repository: /r, password: long-enough, paths: ["${output.app.diary.data}"]}]]`)

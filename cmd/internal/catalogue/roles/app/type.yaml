@@ -58,8 +58,8 @@ vars:
 
       bash goes on after a failure before &&, so write && only in the last line.
       It runs again after you edit build, build_environment, cwd, shared or shared_files, and after an upgrade of Debian,
-      unless a kept build matches. Every user can read what it writes into the code, except a file that contains a secret
-      of environment, of 12 characters or more. An encoded secret is not found.
+      unless a kept build matches. Every user can read what build and migrate write into the code, except a file that
+      contains a secret of environment, of 12 characters or more. An encoded secret is not found.
 
       For a private dependency, put the key and known_hosts into /var/lib/app-NAME/.ssh, as files of user with
       "before: app_version#NAME". If the account has a .ssh in a home of its own, ssh uses that directory instead.
@@ -72,7 +72,7 @@ vars:
 
       A kept build with the same variables is used again.
       Without build_environment, a change of environment keeps the build, with the values that it has stored.
-      With build_environment, the code is not searched for secrets, so use it for a key that nginx has to serve in a file.
+      A file with a value of build_environment stays readable, so use it for a key that nginx has to serve in a file.
   migrate:
     type: string
     verbatim: true
@@ -175,7 +175,7 @@ data:
     [ -e "/var/lib/app-$1" ] || exit 1
     file=$(find "/var/lib/app-$1/" ! -type d -print -quit) || exit 2
     [ -n "$file" ]
-  rename: systemctl stop app-$1; mv -T /var/lib/app-$1 /var/lib/app-$2
+  rename: systemctl disable --now app-$1; mv -T /var/lib/app-$1 /var/lib/app-$2
 check:
   - that: var.name matches "^[a-z][a-z0-9_-]*$"
     message: the name becomes part of a unit's name, so use only lower-case letters, digits, "_" and "-"
