@@ -103,6 +103,23 @@ func TestTheAccountOfALeaverIsClosed(t *testing.T) {
 	}})
 }
 
+func TestASudoRuleIsRemoved(t *testing.T) {
+	rule := []departed{{id: "file#ann", object: model.PathObject("/etc/sudoers.d/ann")}}
+	check(t, []situation{{
+		name:     "although another resource fails",
+		declared: []declared{failing}, departed: rule,
+		acts: "exec#backup fails; remove file#ann",
+	}, {
+		name:     "although another undone change holds the removals",
+		departed: rule, supervisor: answers{held: "file#ann"},
+		acts: "remove file#ann",
+	}, {
+		name:     "it stays while its successor fails",
+		declared: []declared{brokenSudoRule}, departed: rule,
+		acts: "file#admins fails",
+	}})
+}
+
 func TestAPersonLosesAGroup(t *testing.T) {
 	ann := declared{id: "user#ann"}
 	oldFailure := brokenSudoRule
