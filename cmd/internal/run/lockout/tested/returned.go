@@ -30,8 +30,7 @@ func (m *Memory) AddReturned(reentries []undo.Reentry) {
 // AdviseClosing suggests the command that revokes restored access again.
 func AdviseClosing(c undo.Closure) string {
 	if c.IsRemoval {
-		return "to close that, correct the manifest and run settle apply --again, which repeats all undone changes; " +
-			"add --prune unless the manifest has prune: true"
+		return "to close that, correct the manifest and run settle apply --again, which repeats all undone changes"
 	}
 	command := []string{"settle", "apply", "--again"}
 	for _, id := range c.IDs {
