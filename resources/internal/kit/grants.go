@@ -97,7 +97,8 @@ func (r *pathReturn) warnOfGrants(have disk.State) []string {
 
 // listReentries returns the ssh keys and the sudo or sshd access that restoring the file brings back.
 func (r *pathReturn) listReentries(have disk.State, ahead *model.Foresight) (reentries []model.Reentry) {
-	for _, user := range append(r.listAdmitted(have), r.listSudoGroups(have)...) {
+	widened := listWidenedSudoRules(r.env.readGrants(r.Subject, have), r.Former.Grants)
+	for _, user := range append(r.listAdmitted(have), widened...) {
 		reentries = append(reentries, model.Reentry{Account: user, File: r.Name})
 	}
 	if r.Account == "" || r.was.Kind != disk.Regular {
@@ -109,19 +110,6 @@ func (r *pathReturn) listReentries(have disk.State, ahead *model.Foresight) (ree
 	}
 	file, _ := r.env.ReadFile(ahead, r.Name) // an unreadable file counts as having no keys
 	return append(reentries, sshkeys.ListReentries(r.Account, file.Text, string(former))...)
-}
-
-// listSudoGroups returns each %group that has a sudo rule in the snapshot of the file, and none in the current file.
-func (r *pathReturn) listSudoGroups(have disk.State) (groups []string) {
-	now := r.env.readGrants(r.Subject, have)
-	for _, g := range r.Former.Grants {
-		name, _, _ := strings.Cut(g.Rule, " ")
-		isOfGroup := func(other model.Grant) bool { return strings.HasPrefix(other.Rule, name+" ") }
-		if g.Program == "sudo" && strings.HasPrefix(name, "%") && !slices.ContainsFunc(now, isOfGroup) {
-			groups = append(groups, name)
-		}
-	}
-	return slices.Compact(groups)
 }
 
 // listAdmitted returns the users whom the snapshot of the file allows by name, and the current file does not.

@@ -94,8 +94,8 @@ func (r *resource) compareClosed(ctx context.Context, ask model.Ask) (*kit.Chang
 	}
 	c.Login = model.LoginState{IsClosed: c.Action == model.NoAction, LetsIn: c.Action != model.NoAction}
 	c.Reversal = r.reverse(c, have, ask)
-	for i := 0; c.Reversal != nil && i < len(c.Reversal.Subjects); i++ { // a rollback treats it like a person's account
-		c.Reversal.Subjects[i].IsGate, c.Reversal.Subjects[i].Account = true, r.object.String()
+	for i := 0; c.Reversal != nil && i < len(c.Reversal.Subjects); i++ {
+		r.markClosed(&c.Reversal.Subjects[i])
 	}
 	c.Make = func(ctx context.Context, stage model.Stage, effect *model.Effect) error {
 		return r.converge(ctx, stage, effect, c)
@@ -103,11 +103,25 @@ func (r *resource) compareClosed(ctx context.Context, ask model.Ask) (*kit.Chang
 	return &c.Change, nil
 }
 
-// compareReopened is compareFormer for the rollback of closeAccount.
-func (r *resource) compareReopened(ctx context.Context, ask model.Ask) (*kit.Change, error) {
+// markClosed makes a rollback treat the account like a person's account.
+func (r *resource) markClosed(s *model.Subject) { s.IsGate, s.Account = true, r.object.String() }
+
+// markRevoked records in s whether a change of a declared account ends its login, or replaces its password.
+func (r *resource) markRevoked(s *model.Subject, c *change, have state) {
+	for property, closed := range r.Access.Close {
+		wasOpen := have.isPresent() && !slices.Contains(have[property], closed)
+		if wasOpen && (r.Absent || slices.Contains(c.changed, property)) {
+			r.markClosed(s)
+		}
+	}
+	s.Revokes = r.Access.Close != nil && s.HasSecret && !s.IsGate
+}
+
+// compareReopened is compareFormer for a change that has closed the account, or has replaced its password.
+func (r *resource) compareReopened(ctx context.Context, ask model.Ask, isPassword bool) (*kit.Change, error) {
 	c, err := r.compareFormer(ctx, ask)
 	if err == nil && c.Action != model.NoAction {
-		c.Reentries = []model.Reentry{{Account: r.object.String()}}
+		c.Reentries = []model.Reentry{{Account: r.object.String(), IsPassword: isPassword}}
 	}
 	return c, err
 }

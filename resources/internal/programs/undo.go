@@ -182,8 +182,10 @@ func (r *Runner) giveBack(ret model.Return) model.Spec {
 	switch {
 	case ret.Part == model.PartRefresh:
 		compare = former.compareRefreshed
-	case ret.Account != "" && former.Access.Close != nil:
-		compare = former.compareReopened
+	case former.Access.Close != nil && (ret.Account != "" || ret.Revokes):
+		compare = func(ctx context.Context, ask model.Ask) (*kit.Change, error) {
+			return former.compareReopened(ctx, ask, ret.Revokes)
+		}
 	case former.Absent:
 		former.id, former.foreign = "", former.spared
 		compare = func(ctx context.Context, ask model.Ask) (*kit.Change, error) {

@@ -14,6 +14,10 @@ func TestWhichKeysAnAccountGains(t *testing.T) {
 		{"a key with options and a comment", "", `from="a b" ` + key + " old laptop\n", "ana " + fingerprint + " old laptop;"},
 		{"a key that stands twice", "", key + "\n" + key + " again", "ana " + fingerprint + " ;"},
 		{"a key that only gets another comment", key + " a", key + " b", ""},
+		{"a key that loses its options", "restrict " + key, key, "ana " + fingerprint + " ;"},
+		{"a key with other options", `from="a" ` + key, `from="a,b" ` + key, "ana " + fingerprint + " ;"},
+		{"a key that keeps its options", "restrict " + key + " a", "restrict " + key + " b", ""},
+		{"a key that gets options", key, "restrict " + key, ""},
 		{"a key that goes", key, "", ""},
 		{"lines that are no keys", "", "# " + key + "\nsome text", ""},
 	} {

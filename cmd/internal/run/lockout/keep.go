@@ -24,12 +24,15 @@ type rollback struct {
 	undo.LoginPolicyInput
 	layers  []undo.Layer   // rollback stage of each change; nil unless Order.Layer is set
 	leavers map[int]string // for the index of each change that is kept, the removed users whose access it affects
+
+	keepsPassword bool // the new password of a database account is kept
 }
 
 // RuleOnUndo implements undo.LoginPolicy: it decides which login-related changes are rolled back. It depends only on its
 // argument, so a later run can resume a killed rollback.
 func RuleOnUndo(s undo.LoginPolicyInput) undo.Rulings {
 	u := &rollback{LoginPolicyInput: s}
+	u.keepsPassword = s.Order.KeepsAccess && slices.ContainsFunc(s.Changes, replacesDatabasePassword)
 	if s.Order.Layer > 0 {
 		u.layers = tested.ListLayers(s.Changes)
 	} else if s.Order.UsesHeuristics() {
@@ -47,6 +50,9 @@ func (u *rollback) explainKept(n int) string {
 	if u.Order.KeepsAccess && isAccess(u.Changes[n]) {
 		return "access has ended, so changes of access are rolled back only with --only"
 	}
+	if u.keepsPassword && isSecretFile(u.Changes[n]) {
+		return "it contains a secret, and may have to match the new password of a database account"
+	}
 	if !u.Order.IsAutomatic {
 		return ""
 	}
@@ -62,12 +68,18 @@ func (u *rollback) explainKept(n int) string {
 // count.
 func isAccess(c undo.Change) bool {
 	switch layer := tested.FindLayer(c.Subject); {
-	case layer == tested.LayerAccounts, layer == tested.LayerKeys:
+	case layer == tested.LayerAccounts, layer == tested.LayerKeys, replacesDatabasePassword(c):
 		return true
 	case layer == tested.LayerLogin && c.Subject.Kind == model.ObjectPackage: // a new admin may need sudo
 		return c.WasAbsent
 	}
 	return model.FindGrantor(c.Subject.Name) == "sudo" || guessed.ChangesAdmission(c)
+}
+
+func replacesDatabasePassword(c undo.Change) bool { return c.Subject.Revokes && !c.Subject.IsGate }
+
+func isSecretFile(c undo.Change) bool {
+	return c.Subject.Kind == model.ObjectPath && c.Subject.HasSecret && !c.WasAbsent
 }
 
 const leavesAccessOf = "an automatic undo does not change the access of "

@@ -47,7 +47,8 @@ func ReviewAccess(ctx context.Context, r *Record, isForced bool, opts Options) (
 
 // mayBeAccess saves the additional plans for a run that has changed nothing related to logins.
 func mayBeAccess(it *item) bool {
-	return model.FindGrantor(it.Name) != "" || it.IsGate && it.Kind != model.ObjectCommand
+	isGate := it.IsGate && it.Kind != model.ObjectCommand
+	return isGate || it.Revokes || model.FindGrantor(it.Name) != ""
 }
 
 // HasWork reports whether a step of a rollback has restored something or tried to, or would.
