@@ -82,7 +82,8 @@ func isLastRelease(t *testing.T, release string) bool {
 func (s site) run(want int, line string) string {
 	s.Helper()
 	c := exec.Command("unshare", "--map-root-user", "--mount", "sh", "-c", `mount --bind "$0" /mnt && cd /mnt && `+line, s.dir)
-	c.Env = append(os.Environ(), "SETTLE_STATE_DIR=/mnt/state")
+	// All sites have the same path, and would otherwise share a private directory.
+	c.Env = append(os.Environ(), "SETTLE_STATE_DIR=/mnt/state", "XDG_STATE_HOME="+s.dir+".home")
 	out, err := c.CombinedOutput()
 	if _, exited := errors.AsType[*exec.ExitError](err); err != nil && !exited {
 		s.Fatal(err)
