@@ -41,7 +41,7 @@ func (d *decoder) noteMissingVariables(frame eval.Frame, p *model.Property, n *y
 	case "subscribe", "before", "notify", entry.RestartOn, entry.Closes:
 		for _, item := range append([]*yaml.Node{parse.Target(n)}, parse.Target(n).Content...) {
 			if written := parse.Target(item).Value; value.HasExpression(written) {
-				missing.AddReference(written, ids)
+				missing.AddReference(completeUnevaluated(written), ids)
 			}
 		}
 	}

@@ -77,13 +77,13 @@ func findInEffect(body *model.Body, names ...string) string {
 	return ""
 }
 
-// completePattern returns a reference with * for each expression, and with its type unless an expression may give that.
-func completePattern(reference string) string {
-	pattern := value.AsPattern(reference)
+// completeUnevaluated is model.CompleteRef for a reference that still has its expressions. A leading expression may
+// give the type.
+func completeUnevaluated(reference string) string {
 	if strings.HasPrefix(reference, "${") {
-		return pattern
+		return reference
 	}
-	return model.CompleteRef(pattern)
+	return model.CompleteRef(reference)
 }
 
 // addOmittedReferences adds references, or lists of references, to Entries.OmittedReferences. A node may be nil.
@@ -94,7 +94,8 @@ func (d *decoder) addOmittedReferences(nodes ...*yaml.Node) {
 		case n.Kind == yaml.SequenceNode:
 			d.addOmittedReferences(n.Content...)
 		case d.sink.Budget.Spend(budget.Steps, 1):
-			d.out.OmittedReferences = entry.Put(d.out.OmittedReferences, completePattern(n.Value), true)
+			pattern := value.AsPattern(completeUnevaluated(n.Value))
+			d.out.OmittedReferences = entry.Put(d.out.OmittedReferences, pattern, true)
 		}
 	}
 }

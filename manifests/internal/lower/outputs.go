@@ -62,7 +62,7 @@ func (l *lowering) evaluateOutput(key outputs.Key) outputs.Output {
 		if !isKnown || text == (value.Null{}) {
 			continue
 		}
-		for _, id := range in.find(show(text)) {
+		for _, id := range in.find(model.CompleteRef(show(text))) {
 			found.Add(eval.Found{After: []model.Value{{Pos: in.folder.File.Pos(n), Text: id}}})
 		}
 	}
