@@ -48,6 +48,8 @@ func adviseType(word string) string {
 // in propertySynonyms because they mean something else for another type. The advice is
 // our name of the property, or a sentence.
 var propertyAdvice = []struct{ types, words, advice string }{
+	{"exec", "cmds", `write the lines as one shell text after "command: |", and the tasks that run first under require`},
+	{"exec", "silent", "leave it out: settle task does not print a command before it runs"},
 	{"user", "key keys ssh_key authorized_key authorized_keys ssh_authorized_keys public_keys", "ssh_keys"},
 	{"user", "gid primary_group", "group"},
 	{"user", "id", "uid"},

@@ -33,7 +33,7 @@ var keySynonyms = newSynonyms(map[string]string{
 
 // propertySynonyms are for the properties of resources.
 var propertySynonyms = newSynonyms(map[string]string{
-	"cmd": "command", "cmds": "command", "run": "command", "script": "command", "exec": "command", "argv": "command", "args": "command",
+	"cmd": "command", "run": "command", "script": "command", "exec": "command", "argv": "command", "args": "command",
 	"dir": "cwd", "chdir": "cwd", "workdir": "cwd", "working_dir": "cwd", "working_directory": "cwd",
 	"env": "environment", "environ": "environment", "vars": "environment", "variables": "environment",
 	"needs": "require", "deps": "require", "depends": "require", "depends_on": "require", "dependencies": "require", "requires": "require", "after": "require", "prereqs": "require",
@@ -44,7 +44,7 @@ var propertySynonyms = newSynonyms(map[string]string{
 	"not_if": "unless", "skip_if": "unless", "status": "unless",
 	"retries": "tries", "retry": "tries", "attempts": "tries", "max_attempts": "tries", "retry_delay": "try_sleep", "delay": "try_sleep", "retry_interval": "try_sleep",
 	"ignore_errors": "ignore_failure", "ignore_error": "ignore_failure", "allow_failure": "ignore_failure", "continue_on_error": "ignore_failure", "check": "ignore_failure",
-	"no_log": "sensitive", "secret": "sensitive", "silent": "logoutput", "quiet": "logoutput", "log": "logoutput",
+	"no_log": "sensitive", "secret": "sensitive", "quiet": "logoutput", "log": "logoutput",
 	"become_user": "user", "run_as": "user", "uid": "user", "gid": "group", "become_group": "group", "runas": "user", "owner": "user", "become": "user", "sudo": "user",
 	"exit_codes": "returns", "exit_code": "returns", "valid_exit_codes": "returns", "success_codes": "returns", "success_exit_codes": "returns", "returncodes": "returns", "failed_when": "returns",
 	"changed_when": "unchanged", "check_mode": "unchanged",

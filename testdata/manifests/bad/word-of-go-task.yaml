@@ -3,3 +3,4 @@ resources:
       - build:
           cmds: go build -o app .
           sources: ["*.go"]
+          silent: true
