@@ -50,13 +50,14 @@ func TestCommandsThatGetNoAnswer(t *testing.T) {
 
 func TestARollbackCanAskForAPassword(t *testing.T) {
 	d := startDesk(t, `
-- good: {command: "true", undo: sh password}
+- good: {command: "true", undo: sh slow && sh password}
 - bad: {command: touch broken, undo: sh password && rm broken}
 - declined: {command: "true", undo: sh password, interactive: false}`,
 		"password", `cat && printf 'Password: ' >/dev/tty && read -r word </dev/tty && echo "$word" >got`)
+	writeFile(t, d.dir+"/slow", `printf 'Not erased. ' >/dev/tty && sleep 1`) // long enough for the status area to appear
 
 	d.runs("settle task good && settle undo --yes")
-	d.sees("Password:")
+	d.sees("Not erased. Password:")
 	d.types("by hand")
 	d.sees("exit=0")
 	d.has("got", "by hand\n")

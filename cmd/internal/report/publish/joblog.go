@@ -47,6 +47,9 @@ func (p *Publisher) startCommand(n int, start model.CommandStart) func(chunk []b
 	if p.Task != nil {
 		return p.startTaskCommand(n, start)
 	}
+	if start.SharesTerminal { // a command of settle undo
+		p.progress.HideStatusArea()
+	}
 	return p.startInJobLog(n, start)
 }
 

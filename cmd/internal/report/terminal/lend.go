@@ -19,3 +19,12 @@ func (c *Console) Lend() (takeBack func()) {
 		}
 	}
 }
+
+// HideStatusArea removes the status area for the rest of the run. Otherwise it would erase the prompt of a command that
+// shares the terminal.
+func (p *Progress) HideStatusArea() {
+	p.console.drawing.Lock()
+	defer p.console.drawing.Unlock()
+	p.HidesStatusArea = true
+	p.console.StatusArea.Show()
+}
