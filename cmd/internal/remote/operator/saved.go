@@ -81,9 +81,6 @@ func (c *Command) attachPlans(run *rollout.Run, load *payload.Payload) []planned
 	for i := 0; c.Plan != nil && i < len(c.Plan.Hosts); i++ {
 		parts[numbers[c.Plan.Hosts[i].Host]] = c.Plan.Hosts[i]
 	}
-	if c.Plan != nil && len(parts) > 0 && load.Calls.Selection.SelectsAll() { // all hosts have saved the same selection
-		load.Calls.Selection = parts[0].Plan.Selection
-	}
 	prepare := run.Prepare
 	run.Prepare = func(ctx context.Context, h *hosts.Host, s *client.Session) (*wire.Request, client.Partner, error) {
 		request, partner, err := prepare(ctx, h, s)

@@ -40,6 +40,29 @@ type Inspection struct {
 
 	Delegated []Delegated
 	InputDirs []string // the directories under `inputs`, whose files are in Named
+
+	selected map[string]bool // the ids that Options.Only selects; nil without Only
+}
+
+// MayRun reports whether a host may run r. A task runs only if --only selects it.
+func (in *Inspection) MayRun(r *model.Resource) bool {
+	if r.Footprint.IsRecipe && r.OnRequest && !in.selected[r.ID()] {
+		return false
+	}
+	return !r.IsDisabled() && in.FindDelegated(r.ID()) == nil
+}
+
+// listSelected returns the ids that the values of --only select. m may be nil.
+func listSelected(m *model.Manifest, only []string) map[string]bool {
+	if m == nil || len(only) == 0 {
+		return nil
+	}
+	selection, _ := model.Selection{Only: only}.AddTypes([]*model.Manifest{m}) // the host refuses an ambiguous name
+	ids, resources := map[string]bool{}, selection.Select(m).Resources
+	for n := range resources {
+		ids[resources[n].ID()] = true
+	}
+	return ids
 }
 
 // Mentions reports whether text occurs in any file that the load read.
@@ -75,6 +98,7 @@ func (s *Site) Inspect(ctx context.Context, src manifests.Source) (*Inspection, 
 		return nil, src, err
 	}
 	i.Result, i.Delegated = result, append(bodies.Delegated, searchUndecided(result.UndecidedIncludes)...)
+	i.selected = listSelected(i.Manifest, s.Only)
 	i.findInputs(bodies.Inputs)
 	for _, matched := range result.Matched { // `for_each` globs must match the same files on the host
 		if path, isLocal := Local(matched); isLocal {
@@ -150,16 +174,20 @@ func (i *inspector) peek(path string) []byte {
 }
 
 // findInputs records the project files that resources and health checks read, including the `inputs` of commands.
-// It omits generated inputs, which would replace the files that the host has built.
-func (i *inspector) findInputs(inputs []model.ReadPath) {
+// It omits generated inputs, which would replace the files that the host has built. It also omits the inputs of a task
+// that no host runs, such as a developer's .env.
+func (i *inspector) findInputs(inputs []Input) {
+	isSelectionUnknown := i.Manifest == nil && len(i.Only) > 0
 	for _, read := range inputs {
-		i.addInput(read)
+		if read.Task == "" || i.selected[read.Task] || isSelectionUnknown {
+			i.addInput(read.ReadPath)
+		}
 	}
 	if i.Manifest == nil {
 		return
 	}
 	for n := range i.Manifest.Resources {
-		if r := &i.Manifest.Resources[n]; !r.IsDisabled() && i.FindDelegated(r.ID()) == nil {
+		if r := &i.Manifest.Resources[n]; i.MayRun(r) {
 			i.addInputsOf(r.Spec, r.ID(), r.Pos)
 		}
 	}

@@ -16,10 +16,16 @@ import (
 // Paths lists the paths that resources use. They are recorded during decoding, because the loaded manifest does not keep
 // them.
 type Paths struct {
-	Inputs  []model.ReadPath // the `inputs` of commands
+	Inputs  []Input
 	Managed []string
 
 	Delegated []Delegated
+}
+
+// Input is an item under the `inputs` of a command.
+type Input struct {
+	model.ReadPath
+	Task string // the id of the command if it is a task on request, and otherwise ""
 }
 
 // ReadPaths loads a manifest, and records the paths that its resources use. It returns an error if a limit or ctx stopped
@@ -45,9 +51,13 @@ func (p *Paths) note(b *model.Body) {
 	if b.Off {
 		return
 	}
+	task := ""
+	if b.IsRecipe && b.Has("on_request") {
+		task = b.Ref.String()
+	}
 	for _, read := range b.Reads {
 		if read.By == model.ByInputs {
-			p.Inputs = append(p.Inputs, read)
+			p.Inputs = append(p.Inputs, Input{read, task})
 		}
 	}
 	for _, claim := range b.Claims {
