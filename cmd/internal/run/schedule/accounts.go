@@ -13,7 +13,7 @@ type removedUser struct {
 	closing model.Spec
 }
 
-// listRemovedUsers returns the orphaned accounts to close. A failed fact, which prevents removals, does not prevent that.
+// listRemovedUsers returns the orphaned accounts to close. A failed fact prevents removals, but not the expiry of a user.
 func (s *Schedule) listRemovedUsers() (list []removedUser) {
 	records := s.Records
 	if isFactVeto(records.Options.Veto) {
@@ -22,6 +22,9 @@ func (s *Schedule) listRemovedUsers() (list []removedUser) {
 		records = prune.Review(opts)
 	}
 	for _, l := range records.Leftovers {
+		if records != s.Records && l.Kind != model.ObjectUser {
+			continue
+		}
 		if closing := records.MakeLoginExpiry(l); closing != nil {
 			list = append(list, removedUser{l, closing})
 		}

@@ -36,7 +36,8 @@ type dueRemoval struct {
 // delay reports whether the checked removal must be delayed. If so, it replaces the result o.
 func (r *removal) delay(ctx context.Context, ask model.Ask, o *model.Result, hasWork bool) bool {
 	w := r.walk
-	if r.isAccountExpiry() {
+	// Closing a database account waits like a removal, because an application may not have moved to its successor yet.
+	if r.isAccountExpiry() && r.orphan.Kind == model.ObjectUser {
 		return false
 	}
 	if o.Stop != nil && isInUse(r.kept) { // keeping an object that is in use does not violate a saved plan
