@@ -19,6 +19,7 @@ const (
 	// Access that settle grants to an account. The space keeps these names from colliding with a type name.
 	ObjectMembership = "group membership"
 	ObjectKeys       = "ssh keys"
+	ObjectPassword   = "password of"
 )
 
 // PathObject returns the object at an absolute, clean path.

@@ -65,6 +65,7 @@ func (c *comparison) create() error {
 	}
 	c.runUsermod()
 	c.compareAgeing(true)
+	c.notePassword()
 	c.leave(home)
 	c.Traces = append([]model.Trace{{Object: c.Account, How: model.TraceCreated, Proof: cmp.Or(proof, passwd.UnknownID)}}, c.given...)
 	c.Finish = func(ctx context.Context, t *passwd.Table, effect *model.Effect) error {
@@ -105,6 +106,7 @@ func (c *comparison) modify() error {
 	}
 	c.compareAgeing(newPassword || slices.Contains(c.flags, "--password"))
 	c.judgeRemovedPassword()
+	c.notePassword()
 	home := cmp.Or(c.home, path.Clean(c.have.Home))
 	if err := c.compareHome(home); err != nil {
 		if !c.changes("locked") || !c.wantsLock() {

@@ -41,6 +41,15 @@ var endedRuns = []struct{ situation, script string }{
 		want 0; test "$(expiry eva):$(keys eva):$(id -nG eva)" = 2::eva
 		want 0; test "$(grep -c eva out)" = 0
 		rm -r state; want 0 "$(person eva)"; test "$(expiry eva):$(keys eva)" = :eva`},
+	{"a leaver expires whose key came from authorized_key", `
+		want 0 'user: [eli: {}]' "authorized_key: [eli: {user: eli, key: '$(key eli)'}]"
+		want 0; test "$(expiry eli):$(keys eli)" = 2:`},
+	{"a deleted password ends, unless its user has replaced it", `
+		hash=$(openssl passwd -6 horse); password() { getent shadow $1 | cut -d: -f2; }
+		want 0 "user: [pia: {password: '$hash'}, pit: {password: '$hash'}]"; echo pit:chosen | chpasswd
+		want 0 'user: [pia: {}, pit: {}]'; test "$(password pia)" = '*'; test "$(password pit)" != '*'
+		want 0 "user: [pia: {password: '$hash', password_max_days: 90}, pit: {}]"
+		want 1 'user: [pia: {}, pit: {}]'; grep 'unmet/user#pia.*maximum age' out; test "$(password pia)" = "$hash"`},
 	{"a lost state closes nothing", `
 		want 0 "$(person flo)"; rm -r state; want 0; test "$(expiry flo):$(keys flo)" = :flo`},
 	{"a key moves to authorized_key and back, and the other key ends", `

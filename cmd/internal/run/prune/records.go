@@ -76,6 +76,7 @@ type Records struct {
 
 	manifestsByDir func() map[string]string
 	enabledTypes   func() map[string]bool
+	keyHolders     func() map[model.Object]bool
 }
 
 // Leftover is an orphan: a recorded object that the manifest no longer declares.
@@ -141,6 +142,7 @@ func newRecords(opts Options) *Records {
 	p.aboveKept = sync.OnceValue(func() map[string]bool { return listAboveKept(m) })
 	p.manifestsByDir = sync.OnceValue(p.listManifestsByDir)
 	p.enabledTypes = sync.OnceValue(func() map[string]bool { return listEnabledTypes(m) })
+	p.keyHolders = sync.OnceValue(func() map[model.Object]bool { return listKeyHolders(m) })
 	return p
 }
 

@@ -26,7 +26,7 @@ func (p *Records) review(c *model.Creation) *model.Creation {
 	if manifest := p.findOtherCheckout(c); manifest != "" {
 		return assignToCheckout(c, manifest)
 	}
-	if isAdopted(c) {
+	if isAdopted(c) && !c.Ends { // access stays recorded, so that it is unmet
 		return p.reviewAdopted(c)
 	}
 	return p.reviewUnowned(c)

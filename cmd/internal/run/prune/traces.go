@@ -26,6 +26,8 @@ func (l *Ledger) applyTrace(acted *model.Resource, trace model.Trace) (next, las
 		return nil, last
 	case recipient.Own, l.review.findAccess(&c).IsOwnedByDefault():
 		return l.own(c, how, last, recipient), last
+	case last == nil && how != model.TraceCreated && l.review.isFoundAccess(&c, recipient):
+		c.Found = true
 	case !changesRecord(how, last):
 		return nil, last
 	case how == model.TraceChanged:

@@ -25,6 +25,8 @@ func removalSuffix(l *prune.Leftover) string {
 	switch {
 	case l.Kind == model.ObjectKeys:
 		return "keys"
+	case l.Kind == model.ObjectPassword:
+		return "password"
 	case l.Kind == model.ObjectMembership:
 		_, group, _ := strings.Cut(l.Name, " ")
 		return group

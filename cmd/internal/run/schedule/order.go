@@ -36,6 +36,7 @@ var ranks = map[string]int{
 	model.ObjectUser:       rankUser,
 	model.ObjectMembership: rankAccess,
 	model.ObjectKeys:       rankAccess,
+	model.ObjectPassword:   rankAccess,
 	model.ObjectGroup:      rankGroup,
 }
 

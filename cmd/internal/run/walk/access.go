@@ -13,7 +13,10 @@ import (
 // This file handles orphans that let somebody in, after the last pass: it reports the access that is still open as unmet,
 // and ends the sessions of closed accounts.
 
-const unseenAccess = "settle ends only the access that 0.12 or later has seen declared"
+const (
+	unseenAccess = "settle ends only the access that 0.12 or later has seen declared"
+	unseenUser   = "settle expires only an account that 0.12 or later has seen declared with a key or a password"
+)
 
 // judgeAccess sets item.access, and reports the orphan as unmet if it is open.
 func (w *Walk) judgeAccess(ctx context.Context, item *remainingOrphan) {
@@ -26,7 +29,7 @@ func (w *Walk) judgeAccess(ctx context.Context, item *remainingOrphan) {
 	case !w.judgesAccess(l) || item.waitsFor != "":
 	case l.Access.Ends == model.EndsByClosing:
 		w.judgeLogin(ctx, item)
-	case l.IsForeign() && !l.Access.IncludesFound, w.isTakenOver(l):
+	case w.isTakenOver(l):
 		item.access = ""
 	default:
 		w.reportOpen(item, item.kept)
@@ -57,10 +60,11 @@ func (w *Walk) judgeLogin(ctx context.Context, item *remainingOrphan) {
 	l, closing := item.left, w.closingOf(item.left)
 	var found model.LoginState
 	switch {
-	case l.Need.Why == prune.OtherManifest, l.IsForeign() && !w.records.EndsAccess(l):
+	case l.Need.Why == prune.OtherManifest, l.IsForeign() && !l.Ends:
 	case closing != nil && closing.hasActed():
 		found.IsClosed = true
 	case closing != nil && closing.hasReported():
+		item.waitsFor = closing.waiting.ID
 		return
 	default:
 		found = w.readLogin(ctx, l)
@@ -117,7 +121,11 @@ func (w *Walk) reportOpen(item *remainingOrphan, why string) {
 	case l.Access.Ends == model.EndsByClosing:
 		advice = "declare it again as present or absent"
 	}
-	if !l.Ends && w.removalOf(l) == nil {
+	switch {
+	case l.Ends || w.removalOf(l) != nil:
+	case l.Kind == model.ObjectUser:
+		why = unseenUser
+	default:
 		why = unseenAccess
 	}
 	item.access = model.AccessUnmet
