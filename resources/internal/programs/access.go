@@ -2,6 +2,7 @@ package programs
 
 import (
 	"context"
+	"errors"
 	"maps"
 	"slices"
 
@@ -83,6 +84,12 @@ func (r *resource) compareClosed(ctx context.Context, ask model.Ask) (*kit.Chang
 	if err == nil && !have.isPresent() {
 		return &kit.Change{}, nil
 	}
+	if err == nil && r.isRespelled(have) {
+		return &kit.Change{}, nil
+	}
+	if err == nil {
+		err = r.protectDeclared(have)
+	}
 	var c *change
 	if err == nil {
 		c, err = r.findChange(have)
@@ -101,6 +108,17 @@ func (r *resource) compareClosed(ctx context.Context, ask model.Ask) (*kit.Chang
 		return r.converge(ctx, stage, effect, c)
 	}
 	return &c.Change, nil
+}
+
+// protectDeclared returns an error if closing the orphaned account would also end the logins of a declared account. The
+// script prints an `@object` for each account that is affected.
+func (r *resource) protectDeclared(have state) error {
+	for _, object := range have[saysObject] {
+		if other := r.findDeclarer(object); other != nil {
+			return errors.New(r.env.Redact.Redact("closing it would also shut out " + other.id))
+		}
+	}
+	return nil
 }
 
 // markClosed makes a rollback treat the account like a person's account.

@@ -122,6 +122,9 @@
         accounts '' first; MYSQL_PWD=horse mariadb -u ben -e 'DO 0' 2>&1 | grep locked
         accounts 'ben: {password: horse}' lost; MYSQL_PWD=horse mariadb -u ben -e 'DO 0'
         show ben | grep 'INTERVAL 90 DAY'; show barred | grep 'ACCOUNT LOCK'
+        accounts 'app: {password: horse}' wider # a lock of app@localhost would shut app@% out
+        accounts 'app: {password: horse, host: "%"}' wider | grep 'unmet/mysql_user#app.*shut out'
+        MYSQL_PWD=horse mariadb -u app -e 'DO 0'
       stable: true
 
 - name: accounts that were made by hand

@@ -20,7 +20,20 @@ needs_lock() { [ "${SETTLE_PROP_closed-}" = true ] && [ "$exists:$is_locked" = 1
 
 needs_unlock() { [ "${SETTLE_PROP_closed-}" != true ] && is_marked; }
 
+# print_objects names the account, and before a lock also the accounts of the same user whose host pattern covers its
+# host. The server picks the most specific account even if it is locked, so their logins from that host would end too.
+print_objects() {
+  printf '@object=%s@%s\n' "$SETTLE_PROP_user" "$SETTLE_PROP_host"
+  needs_lock || return 0
+  covers="LOWER($(quote "'" "$SETTLE_PROP_host")) LIKE Host"
+  case $SETTLE_PROP_host in
+  localhost | 127.0.0.1 | ::1) covers="'localhost' LIKE Host OR '127.0.0.1' LIKE Host OR Host = '::1'" ;;
+  esac
+  printf '%s\n' "SELECT CONCAT('@object=', User, '@', Host) FROM mysql.user WHERE User = $user AND ($covers);" | sql
+}
+
 judge_lock() {
+  print_objects
   if needs_lock && [ "$is_self" = 1 ]; then
     refuse 'settle logs in as this account, and would lose its access'
   elif needs_lock; then

@@ -47,6 +47,7 @@
         logins() { su postgres -c "psql -XAt -c \"SELECT rolname FROM pg_roles WHERE rolcanlogin AND rolname IN ('ben', 'shop') ORDER BY 1\"" | xargs; }
         roles 'ben: {}, shop: {}'; roles 'other: {}' | grep unmet/postgres_role#shop; test "$(logins)" = shop
         roles 'ben: {}, shop: {}'; test "$(logins)" = 'ben shop'
+        roles 'ben: {port: 5432}, shop: {}'; test "$(logins)" = 'ben shop'
       stable: true
     - resources: |
         - postgres_role: [restored: {password: hunter2-of-pg}]

@@ -1,5 +1,6 @@
 SELECT coalesce((
-  SELECT concat_ws(E'\n', 'ensure=present', 'login=' || rolcanlogin, 'superuser=' || rolsuper, 'createdb=' || rolcreatedb,
+  SELECT concat_ws(E'\n', 'ensure=present', '@object=' || rolname || ' port=' || current_setting('port'),
+    'login=' || rolcanlogin, 'superuser=' || rolsuper, 'createdb=' || rolcreatedb,
     'createrole=' || rolcreaterole, 'replication=' || rolreplication, 'inherit=' || rolinherit, 'bypassrls=' || rolbypassrls,
     'connection_limit=' || rolconnlimit, 'member_of=',
     (SELECT string_agg('member_of=' || g.rolname, E'\n') FROM pg_auth_members m JOIN pg_authid g ON g.oid = m.roleid
