@@ -27,6 +27,7 @@ func TestLostServer(t *testing.T) {
 	}{
 		{"wrong settings", old.mistype},
 		{"odd databases", old.findOddDatabases},
+		{"a second cluster", old.findSecondCluster},
 		{"database servers", old.stopServers},
 		{"a full disk", old.keepReserve},
 		{"another password", old.changePassword},
@@ -70,12 +71,26 @@ func (u unlisted) mistype(t *testing.T) {
 
 func (u unlisted) findOddDatabases(t *testing.T) {
 	t.Helper()
+	const lock = "PRAGMA locking_mode = EXCLUSIVE; PRAGMA journal_mode = WAL; "
 	u.expect(t, `cd /; for name in "ann's a/b=c" shop_old_20250102_030405; do runuser -u postgres -- createdb "$name"; done
 mariadb-admin create -- '-a b'; { printf 'SQLite format 3\0'; head -c 4080 /dev/zero; } >/srv/site/fixture.db
-`+connect("sqlite3 /srv/site/locked.db", "PRAGMA locking_mode = EXCLUSIVE; CREATE TABLE notes AS SELECT 12345; ")+`
+sqlite3 /srv/site/newer.db '.dbconfig defensive off' 'CREATE VIEW v AS SELECT 1; PRAGMA writable_schema = ON' \
+  "UPDATE sqlite_master SET sql = 'CREATE VIEW v AS syntax of a newer version'"
+`+connect("sqlite3 /srv/site/locked.db", lock+"CREATE TABLE notes AS SELECT 12345; ")+`
 job-backup-main; systemctl stop client; restic-main ls latest`, 0,
 		"postgres-ann's a%2Fb=c.dump", "mysql--a b.sql", "!_old_", "!mysql-sys",
-		"fixture.db is saved as a plain file", "locked.db is saved as a plain file", "!.db-shm", "![1].db is saved")
+		"fixture.db is saved as a plain file", "!locked.db is saved", "!newer.db is saved", "!.db-shm", "![1].db is saved")
+
+	// The row was only in the journal, which exclude covers.
+	u.expect(t, "restic-main dump latest /srv/site/locked.db >copy.db; sqlite3 copy.db 'SELECT * FROM notes'", 0, "12345")
+}
+
+func (u unlisted) findSecondCluster(t *testing.T) {
+	t.Helper()
+	u.expect(t, `cd /; version=$(ls /etc/postgresql); pg_createcluster --start $version second -- --no-sync
+runuser -u postgres -- psql --cluster $version/second -c 'CREATE TABLE invoices ()'; job-backup-main
+restic-main dump latest /var/lib/backup-main/dumps/postgres-cluster-$version-second.sql; restic-main ls latest
+pg_dropcluster --stop $version second`, 0, "CREATE TABLE public.invoices", "dumps/postgres-shop.dump", "!-main.sql")
 }
 
 func (u unlisted) stopServers(t *testing.T) {

@@ -17,10 +17,11 @@ description: |
   They leave 1 GiB free, or half of the free space if that is less. One that does not fit makes the backup incomplete.
 
   Without the list postgres or mysql, a backup dumps each database of that local server, except those that a restore
-  has put aside. Of several PostgreSQL clusters, it takes the default one. The backup is incomplete if the server refuses
-  the login, or if it has answered before and is down now. A restore loads such a database if this server has one of that
-  name, or if the command names it. It loads the database postgres only if named, and no database whose name has other
-  characters than ASCII letters, digits, "_", "." and "-".
+  has put aside. The backup is incomplete if the server refuses the login, or if it has answered before and is down now.
+  A restore loads such a database if this server has one of that name, or if the command names it. It loads the database
+  postgres only if named, and no database whose name has other characters than ASCII letters, digits, "_", "." and "-".
+  These rules are for PostgreSQL's default cluster. Each other running cluster is saved as
+  postgres-cluster-VERSION-NAME.sql, which you load yourself.
 
   restore-NAME lists the snapshots, and the earlier restores with the data that they have saved.
   "restore-NAME ID [PATH|DATABASE...]" shows what it would replace and stop, and acts with --yes.
@@ -96,7 +97,8 @@ vars:
       A symbolic link inside a directory is saved as a link, so list its target too. Also list each volume that is
       mounted inside a directory, so that the backup fails when the volume is missing.
       Each SQLite database below a path is saved as a consistent copy, in its own place. Unless it is in WAL mode, its
-      writers wait while it is copied. If it stays locked for five seconds, or is damaged, it is saved as a plain file.
+      writers wait while it is copied. A database that stays locked is copied between two writes, and the backup is
+      incomplete if that fails for a minute. A damaged database is saved as a plain file.
       The files of any other running database, also in a container's volume, give no sound copy: use a dump.
   may_be_empty:
     type: list

@@ -12,8 +12,10 @@ import os
 import re
 import shutil
 import sqlite3
+import stat
 import subprocess
 import sys
+import tempfile
 import time
 from collections.abc import Iterator
 from pathlib import Path
@@ -23,7 +25,9 @@ from common import SQLITE_JOURNALS, read_sqlite_header
 from snapshot import Excludes, escape
 
 LOCK_SECONDS = 5
+ATTEMPTS = 12
 NO_ROOM = 3
+IGNORE_SCHEMA = "PRAGMA writable_schema = ON"  # an application's newer SQLite may write SQL that this version cannot parse
 GONE = (FileNotFoundError, NotADirectoryError)  # a database may be deleted during the backup
 
 
@@ -85,6 +89,7 @@ def begin_reading(source: sqlite3.Connection) -> int:
     SQLite's own timeout tries too rarely to find a gap between the commits of a busy writer.
     """
     deadline = time.monotonic() + LOCK_SECONDS
+    source.execute(IGNORE_SCHEMA)
     source.execute("BEGIN")
     while True:
         try:
@@ -95,15 +100,57 @@ def begin_reading(source: sqlite3.Connection) -> int:
         time.sleep(0.001)
 
 
-def copy_database(path: str, copy: Path, reserve: int) -> None:
-    room = shutil.disk_usage(copy.parent).free - reserve
+def copy_with_sqlite(path: str, copy: Path, room: int) -> bool:
+    """Returns False if SQLite cannot start to read, as when the database stays locked or has the journal of a crash."""
     directory, name = os.path.split(path)
     with contextlib.closing(sqlite3.connect(copy)) as target:
         target.executescript("PRAGMA journal_mode = OFF; PRAGMA synchronous = OFF")
-        with confine(directory), contextlib.closing(connect("/" + name)) as source:
-            if begin_reading(source) >= room:
+        with confine(directory), contextlib.ExitStack() as stack:
+            try:
+                source = stack.enter_context(contextlib.closing(connect("/" + name)))
+                size = begin_reading(source)
+            except sqlite3.OperationalError:
+                return False
+            if size >= room:
                 raise NoRoom
             source.backup(target)
+    return True
+
+
+def stat_parts(path: str) -> dict[str, tuple[int, int]]:
+    """Returns the size and ctime of the database and of each journal, by suffix."""
+    statuses = {"": os.lstat(path)}
+    for suffix in ("-journal", "-wal"):
+        with contextlib.suppress(FileNotFoundError):
+            statuses[suffix] = os.lstat(path + suffix)
+    return {suffix: (status.st_size, status.st_ctime_ns) for suffix, status in statuses.items() if stat.S_ISREG(status.st_mode)}
+
+
+def copy_between_writes(path: str, copy: Path, room: int) -> bool:
+    """Copies the files without a lock, and recovers the copy as after a crash. Returns False if a file has changed meanwhile."""
+    parts = stat_parts(path)
+    if sum(size for size, _ in parts.values()) >= room:
+        raise NoRoom
+    time.sleep(0.02)  # two writes within one tick of the kernel's clock give the same ctime
+    with tempfile.TemporaryDirectory(dir=copy.parent) as work:
+        try:
+            for suffix in parts:
+                with pin(path + suffix) as original:
+                    shutil.copyfile(f"/proc/self/fd/{original}", f"{work}/database{suffix}")
+        except FileNotFoundError:
+            return False
+        if stat_parts(path) != parts:
+            return False
+        with confine(os.path.realpath(work)), contextlib.closing(sqlite3.connect("/database")) as database:
+            database.executescript(f"{IGNORE_SCHEMA}; PRAGMA page_count; PRAGMA wal_checkpoint(TRUNCATE)")
+        os.replace(f"{work}/database", copy)
+    return True
+
+
+def copy_database(path: str, copy: Path, reserve: int) -> None:
+    room = shutil.disk_usage(copy.parent).free - reserve
+    if not any(copy_with_sqlite(path, copy, room) or copy_between_writes(path, copy, room) for _ in range(ATTEMPTS)):
+        raise TimeoutError("it stays locked and keeps changing; exclude it, and save an export of its application")
     with pin(path) as original:
         status = os.fstat(original)
         os.chown(copy, status.st_uid, status.st_gid)
@@ -111,7 +158,7 @@ def copy_database(path: str, copy: Path, reserve: int) -> None:
 
 
 def make_copies(directory: Path, reserve: int, tops: list[str], excludes: Excludes) -> int:
-    """A database that cannot be read is no failure, because it may be a browser's locked file or a damaged test fixture."""
+    """A damaged database is no failure, because it may be a test fixture."""
     copied: list[str] = []
     code = 0
     for path in dict.fromkeys(path for top in tops for path in find_databases(top, excludes)):
@@ -122,16 +169,14 @@ def make_copies(directory: Path, reserve: int, tops: list[str], excludes: Exclud
             continue
         except GONE:
             pass
-        except OSError as error:
+        except (OSError, sqlite3.OperationalError) as error:
             print(f"{path} is saved as a plain file: {error}", file=sys.stderr)
             code = code or 1
         except NoRoom:
             print(f"{path} is saved as a plain file, because its copy has no room", file=sys.stderr)
             code = NO_ROOM
-        except sqlite3.Error as error:
-            print(f"{path} is saved as a plain file, because SQLite cannot copy it: {error}", file=sys.stderr)
-            if "disk is full" in str(error):
-                code = NO_ROOM
+        except sqlite3.DatabaseError as error:
+            print(f"{path} is saved as a plain file, because it is damaged: {error}", file=sys.stderr)
         copy.unlink(missing_ok=True)
     (directory / "list").write_bytes(b"".join(os.fsencode(path) + b"\0" for path in copied))
     return code
