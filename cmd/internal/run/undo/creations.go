@@ -33,7 +33,8 @@ func (a *attempt) restoreCreations() (records []model.Record) {
 }
 
 // restoreLastStates returns the journal records that reset the last states of the restored files. Without them,
-// the next apply would not recognize those files as settle's, and would back them up with their secrets.
+// the next apply would not recognize those files as settle's, and would back them up with their secrets. It would also
+// take a restored download for the content of the new url.
 func (a *attempt) restoreLastStates() (records []model.Record) {
 	isSeen := map[string]bool{}
 	for _, s := range a.record.listSteps() {
