@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/bounded"
+	"github.com/settle-cm/settle/cmd/internal/project/typetable"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/model"
 )
@@ -136,8 +137,20 @@ func (i *inspector) read(path string) ([]byte, error) {
 	i.Named, i.Texts = append(i.Named, path), append(i.Texts, text)
 	if filepath.Base(path) == "type.yaml" {
 		i.Homes = append(i.Homes, filepath.Dir(path))
+		i.addOrigins(filepath.Dir(filepath.Dir(path)))
 	}
 	return text, nil
+}
+
+// addOrigins records the file of origins in a directory of types. A host reads it to find copies with a known fault.
+func (i *inspector) addOrigins(dir string) {
+	path := filepath.Join(dir, typetable.OriginsFile)
+	if _, err := os.Stat(path); err != nil {
+		return
+	}
+	if _, fate := i.Find(path); !fate.IsNeverSent() {
+		i.Named = append(i.Named, path)
+	}
 }
 
 func (i *inspector) list(dir string) ([]string, error) {
