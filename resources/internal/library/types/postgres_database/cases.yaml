@@ -82,6 +82,9 @@
     - resources: |
         - postgres_role: [own'er: {ensure: absent}]
       refused: it still owns objects
+    - resources: |
+        - postgres_role: [re port: {ensure: absent}]
+      refused: DROP OWNED BY "re port"
     # A failed dump keeps the database. The printed command brings a dropped one back, with its owners and rights.
     - do: |
         allow() { su - postgres -c "psql -Xc \"UPDATE pg_database SET datallowconn = $1 WHERE datname ~ '^db='\""; }
