@@ -149,12 +149,12 @@ func TestWhatFollowsFromAViolation(t *testing.T) {
 		closed   = "admins=root others= allow=root motd=a | "
 		opened   = closed + "admins=root others= allow=root+eve motd=b"
 		violated = "; check:settle/others fails"
-		noted    = "; note: eve can become root over ssh with a key"
+		unmet    = "; check:settle/unmet/access fails"
 	)
 	tellStoriesOfAccess(t, []story{
 		{"a run that causes one fails without an undo", opened, "allow=root+eve motd=b" + violated},
-		{"the next run has a note", opened + " | admins=root others= allow=root+eve motd=c", "allow=root+eve motd=c" + noted},
-		{"also without a change", opened + " | admins=root others= allow=root+eve motd=b", "allow=root+eve motd=b" + noted},
+		{"in the next run it is unmet", opened + " | admins=root others= allow=root+eve motd=c", "allow=root+eve motd=c" + unmet},
+		{"also without a change", opened + " | admins=root others= allow=root+eve motd=b", "allow=root+eve motd=b" + unmet},
 		{"an edit of access fails while it stands", opened + " | admins=root others=ci allow=root+eve motd=b", "allow=root+eve motd=b" + violated},
 		{"it ends when the account is listed", opened + " | admins=root others=eve allow=root+eve motd=b", "allow=root+eve motd=b"},
 		{"or closed", opened + " | admins=root others= allow=root motd=b", "allow=root motd=b"},

@@ -144,8 +144,8 @@ func TestAPartOfTheManifestAndAnUnverifiedRun(t *testing.T) {
 			"--only leaves an unrelated open record to the next apply", owing + "covered conf=bad motd=b reload --only=file#motd | covered conf=bad motd=b reload",
 			"conf=good motd=b" + undone,
 		},
-		{"a task that leaves out the reload of its deployment fails", app + "app=v1 | " + app + "app=v2 --task=exec#app", "app=v1,v2" + fails},
-		{"a task with that reload passes", app + "app=v1 | " + app + "app=v2 --task=exec#app,exec#web", "app=v1,v2"},
+		{"a task runs the reload of its deployment", app + "app=v1 | " + app + "app=v2 --task=exec#app", "app=v1,v2"},
+		{"a task may name that reload too", app + "app=v1 | " + app + "app=v2 --task=exec#app,exec#web", "app=v1,v2"},
 		{
 			"a task without a change of its own passes", app + "app=v1 | " + app + "app=v2 --task=exec#app | " + app + "app=v2 --task=exec#app",
 			"app=v1,v2",
