@@ -38,6 +38,9 @@ func (r *resource) addReadings(c *change, have state, ask model.Ask) {
 		secrets = cmp.Or(secrets, strings.Join(r.onceSecret, " "))
 	}
 	markers := r.listItems()
+	for _, name := range r.listLingering(have) {
+		markers = append(markers, formatItem(name, itemSet))
+	}
 	if len(alerts) > 0 {
 		markers = append(markers, stateAlerted)
 	}

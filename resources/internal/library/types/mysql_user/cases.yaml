@@ -47,7 +47,7 @@
       stable: true
     - resources: |
         - mysql_user:
-            - app: {grants: ['all on `stats`.* with grant option', 'replication client, replica monitor on *.*']}
+            - app: {password: hunter2-of-my-app, grants: ['all on `stats`.* with grant option', 'replication client, replica monitor on *.*']}
             - hashed: {password: '*14E65567ABDB5135D0CFD9A70B3032C179A49EE7'}
             - daemon: {socket: true}
             - both: {password: hunter2-of-my-both, grants: []}
@@ -125,6 +125,14 @@
         accounts 'app: {password: horse}' wider # a lock of app@localhost would shut app@% out
         accounts 'app: {password: horse, host: "%"}' wider | grep 'unmet/mysql_user#app.*shut out'
         MYSQL_PWD=horse mariadb -u app -e 'DO 0'
+      stable: true
+    - do: | # a deleted property is unmet while it gives access
+        account() { echo "resources: [mysql_user: [cy: {$1}]]" >ends.yaml; settle apply --state-dir dropped ends.yaml; }
+        unmet() { account "$1" | grep -o '[a-z]* has left the manifest' | cut -d' ' -f1 | sort -u | xargs; }
+        account 'password: horse, socket: true, grants: [select on mysql.*]'
+        test "$(unmet '')" = 'grants password socket'
+        test "$(unmet 'socket: true, grants: []')" = password
+        mariadb -e 'ALTER USER cy@localhost IDENTIFIED VIA unix_socket'; account 'socket: true'
       stable: true
 
 - name: accounts that were made by hand

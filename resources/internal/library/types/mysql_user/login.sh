@@ -18,6 +18,15 @@ read_ways() {
   case $plugin$ways in auth_socket | *' OR unix_socket'*) has_socket=true ;; esac
 }
 
+# has_password reports whether the account has a password. MariaDB stores "invalid" for a way that nobody can use.
+has_password() {
+  if [ "$is_mariadb" = 1 ]; then
+    printf %s "$ways" | sed "s/ USING 'invalid'//g" | grep -q " USING '"
+  else
+    [ "$plugin" != auth_socket ] && [ -n "$stored" ]
+  fi
+}
+
 is_hash() {
   case $password in \**[!0-9A-F]* | [!*]*) return 1 ;; esac
   [ ${#password} = 41 ]

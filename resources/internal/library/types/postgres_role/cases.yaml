@@ -49,6 +49,14 @@
         roles 'ben: {}, shop: {}'; test "$(logins)" = 'ben shop'
         roles 'ben: {port: 5432}, shop: {}'; test "$(logins)" = 'ben shop'
       stable: true
+    - do: | # a deleted property is unmet while it gives access
+        role() { echo "resources: [postgres_role: [cy: {$1}]]" >ends.yaml; settle apply --state-dir dropped ends.yaml; }
+        unmet() { role "$1" | grep -o '[a-z]* has left the manifest' | cut -d' ' -f1 | sort -u | xargs; }
+        role 'password: horse, superuser: true, inherit: true, connection_limit: 3'
+        test "$(unmet '')" = 'password superuser'
+        test "$(unmet 'password: ""')" = superuser
+        su postgres -c "psql -Xq -c 'ALTER ROLE cy NOSUPERUSER'"; role ''
+      stable: true
     - resources: |
         - postgres_role: [restored: {password: hunter2-of-pg}]
       do: su postgres -c "psql -Xq -c \"CREATE ROLE restored LOGIN PASSWORD 'md5$(printf hunter2-of-pgrestored | md5sum | cut -c -32)'\""

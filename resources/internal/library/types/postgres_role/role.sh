@@ -29,12 +29,23 @@ judge() {
   if [ "$computed" = "$1" ]; then echo @same=password; else echo @differs=password; fi
 }
 
+# judge_dropped names each property that has left the manifest, and still gives access.
+judge_dropped() {
+  for right in ${SETTLE_DROPPED_superuser+superuser} ${SETTLE_DROPPED_createdb+createdb} ${SETTLE_DROPPED_createrole+createrole} \
+    ${SETTLE_DROPPED_replication+replication} ${SETTLE_DROPPED_bypassrls+bypassrls}; do
+    case $state in *"$right=true"*) echo "@differs=$right" ;; esac
+  done
+  [ -z "${SETTLE_DROPPED_password-}" ] ||
+    echo "SELECT '@differs=password' FROM pg_authid WHERE rolname = :'name' AND rolpassword IS NOT NULL" | sql
+}
+
 get() {
   state=$(sql <get.sql)
   undecided='
 undecided='
   printf '%s\n' "${state%"$undecided"*}"
   case $state in *"$undecided"*) judge "${state##*"$undecided"}" ;; esac
+  judge_dropped
   case $SETTLE_PROP_name:$SETTLE_PROP_ensure:${SETTLE_PROP_login-}:${SETTLE_PROP_superuser-} in
   postgres:absent:* | postgres:present:*false*) echo '@refuse=settle logs in as postgres, which has to stay a superuser with login' ;;
   esac
