@@ -89,8 +89,10 @@ func (u unlisted) findSecondCluster(t *testing.T) {
 	t.Helper()
 	u.expect(t, `cd /; version=$(ls /etc/postgresql); pg_createcluster --start $version second -- --no-sync
 runuser -u postgres -- psql --cluster $version/second -c 'CREATE TABLE invoices ()'; job-backup-main
-restic-main dump latest /var/lib/backup-main/dumps/postgres-cluster-$version-second.sql; restic-main ls latest
-pg_dropcluster --stop $version second`, 0, "CREATE TABLE public.invoices", "dumps/postgres-shop.dump", "!-main.sql")
+restic-main dump latest /var/lib/backup-main/dumps/postgres-cluster-$version-second.sql; restic-main ls latest`, 0,
+		"CREATE TABLE public.invoices", "dumps/postgres-shop.dump", "!-main.sql")
+	u.expect(t, "pg_ctlcluster $(ls /etc/postgresql) second stop; job-backup-main", 1, "does not answer: the cluster")
+	u.expect(t, "pg_dropcluster $(ls /etc/postgresql) second; job-backup-main", 0)
 }
 
 func (u unlisted) stopServers(t *testing.T) {

@@ -20,8 +20,7 @@ description: |
   has put aside. The backup is incomplete if the server refuses the login, or if it has answered before and is down now.
   A restore loads such a database if this server has one of that name, or if the command names it. It loads the database
   postgres only if named, and no database whose name has other characters than ASCII letters, digits, "_", "." and "-".
-  These rules are for PostgreSQL's default cluster. Each other running cluster is saved as
-  postgres-cluster-VERSION-NAME.sql, which you load yourself.
+  A cluster of PostgreSQL other than the default is saved whole, as postgres-cluster-VERSION-NAME.sql, which you load yourself.
 
   restore-NAME lists the snapshots, and the earlier restores with the data that they have saved.
   "restore-NAME ID [PATH|DATABASE...]" shows what it would replace and stop, and acts with --yes.
