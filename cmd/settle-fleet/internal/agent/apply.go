@@ -110,7 +110,7 @@ func (a *Agent) note(s *status.Release, code int, report *runner.Report) {
 	if report != nil {
 		a.settle = report.Version
 		s.Run.ID, s.Run.Started, s.Run.Summary = report.Run, report.Started, counted(report.Summary)
-		s.Why, s.Run.IsOnlyUnmet = shorten(report.Error), a.Config.Mode == "apply" && report.IsOnlyUnmet()
+		s.Why, s.Run.IsOnlyUnmet = shorten(report.Error), report.IsOnlyUnmet() && a.Config.Mode == "apply"
 		if s.State == status.Later && report.IsPaused() {
 			s.State = status.Paused
 		}
