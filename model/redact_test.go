@@ -22,7 +22,7 @@ var clearFields = map[string][]string{
 		"Report.Schema", "Report.Version", "Report.Mode", "ResourceReport.Action", "ResourceReport.Signal",
 		"Verb.Future", "Verb.Past", "Presentation.Expects", "GuardResult.Property", "Cause.Kind", "Cause.Property",
 		"Object.Kind", "Problem.Property", "CheckReport.Status", "CheckReport.Before", "CheckReport.AfterUndo", "AccessRow.Result",
-		"Opening.Result", "HoldTerms.Rule",
+		"Opening.Result", "HoldTerms.Rule", "LeftBehind.Access",
 	},
 	"it is the name of a property or a variable": {"Given.Name", "Brief.Defaults", "Problem.Variable"},
 	"it is the id of a run": {
