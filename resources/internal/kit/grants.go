@@ -97,8 +97,9 @@ func (r *pathReturn) warnOfGrants(have disk.State) []string {
 
 // listReentries returns the ssh keys and the sudo or sshd access that restoring the file brings back.
 func (r *pathReturn) listReentries(have disk.State, ahead *model.Foresight) (reentries []model.Reentry) {
-	widened := listWidenedSudoRules(r.env.readGrants(r.Subject, have), r.Former.Grants)
-	for _, user := range append(r.listAdmitted(have), widened...) {
+	now, next := r.env.readGrants(r.Subject, have), r.Former.Grants
+	groups := append(listExtraGroups("AllowGroups", next, now), listExtraGroups("DenyGroups", now, next)...)
+	for _, user := range slices.Concat(r.listAdmitted(have), listWidenedSudoRules(now, next), groups) {
 		reentries = append(reentries, model.Reentry{Account: user, File: r.Name})
 	}
 	if r.Account == "" || r.was.Kind != disk.Regular {
@@ -110,6 +111,25 @@ func (r *pathReturn) listReentries(have disk.State, ahead *model.Foresight) (ree
 	}
 	file, _ := r.env.ReadFile(ahead, r.Name) // an unreadable file counts as having no keys
 	return append(reentries, sshkeys.ListReentries(r.Account, file.Text, string(former))...)
+}
+
+// listExtraGroups returns each %group that the sshd setting keyword lists in grants, but not in others.
+func listExtraGroups(keyword string, grants, others []model.Grant) []string {
+	known := listSSHGroups(keyword, others)
+	return slices.DeleteFunc(listSSHGroups(keyword, grants), func(g string) bool { return slices.Contains(known, g) })
+}
+
+func listSSHGroups(keyword string, grants []model.Grant) (groups []string) {
+	for _, g := range grants {
+		words := strings.Fields(g.Rule)
+		if g.Program != "sshd" || len(words) < 4 || !strings.EqualFold(words[0], keyword) {
+			continue
+		}
+		for _, group := range words[1 : len(words)-3] { // the rule ends in the file's mode, owner and group
+			groups = append(groups, "%"+group)
+		}
+	}
+	return groups
 }
 
 // listAdmitted returns the users whom the snapshot of the file allows by name, and the current file does not.

@@ -156,8 +156,12 @@ func (e *edit) mayBeOnlyWayIn(order undo.Order) bool {
 // ChangesAdmission reports whether change adds or removes a rule of sshd that allows or denies users or groups.
 func ChangesAdmission(change undo.Change) bool {
 	e := compareGrants(change)
-	return slices.ContainsFunc(slices.Concat(e.taken, e.given), func(g model.Grant) bool { return g.Denies || admits(g) })
+	return slices.ContainsFunc(slices.Concat(e.taken, e.given), func(g model.Grant) bool {
+		return g.Denies || admits(g) || groupDenyingRule().MatchString(g.Rule)
+	})
 }
+
+var groupDenyingRule = model.Pattern(`(?i)^ DenyGroups\b`)
 
 var admittingRule = model.Pattern(`(?i)^\S* Allow(Users|Groups)\b`)
 
