@@ -72,8 +72,8 @@ list_changes() {
     $1 == "Conf" && !unpacked[$2] { print "~ " $2 " (half-way) -> " bare($3) }
     $1 == "Remv" { print "- " $2 " " bare($3) }' "$work/simulation" | sort -k 2
   [ -z "$kept" ] || echo "@note=apt keeps back $kept: they are held or phased, need a removal, or conflict with a package resource"
-  [ "$SETTLE_PROP_name" = all ] || grep -qiE '[ ,][anl]=[^,]*-security(,|$)' "$work/sources" ||
-    echo '@warning=the index has no security suite, so no update counts as a security update: add that repository, or upgrade all'
+  [ "$SETTLE_PROP_name" = all ] || grep -qiE '[ ,][anl]=[^,]*-security(,|$)' "$work/sources" || lacks_index ||
+    echo '@unmet=the index has no security suite, so no update counts as a security update: add that repository, or upgrade all'
 }
 
 # shellcheck disable=SC2086 # request is a list of words

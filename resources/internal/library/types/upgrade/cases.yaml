@@ -1,4 +1,3 @@
-# Under --quiet, the note on an old index is printed once for each outage.
 # The machine knows only a small repository of its own, so nothing else is upgraded.
 - name: dnf
   packages: dnf rpm createrepo-c
@@ -44,7 +43,7 @@
     - do: sed -i s/security/all/ settle.yaml
       shows: [plain 1-1 -> 3-1, dnf keeps back broken]
       verify: test "$(rpm -qa --qf '%{NAME}=%{VERSION}\n' | sort | xargs)" = 'broken=1 fixed=3 pinned=2 plain=3'
-    # Without advisories there is a note. A repository that dnf skips makes the index old. A new glibc needs a reboot.
+    # Without advisories it is unmet. A repository that dnf skips makes the index old. A new glibc needs a reboot.
     - do: |
         rm -r /srv/rpms/repodata; createrepo_c -q --no-database /srv/rpms
         printf '[gone]\nname=gone\nbaseurl=file:///srv/gone\nskip_if_unavailable=1\n' >/etc/yum.repos.d/gone.repo
@@ -114,7 +113,7 @@
         apt-mark manual t-overtaken; sed -i s/security/all/ settle.yaml
       shows: [+ t-new 1, t-plain 1 -> 2, apt keeps back, a reboot is needed for t-fixed]
       verify: . ./versions; test "$(versions)" = 'fixed=2.1 held=1 new=1 overtaken=3 phased=1 pinned=1.1 plain=2 rival=1 victim=1'
-    # An old index is updated, which is no change. A failed update is repeated, and --quiet tells once that it lasts.
+    # An old index is updated, which is no change. A failed update is repeated, and is unmet if it lasts.
     - {do: touch -d yesterday /var/cache/settle-apt-updated; settle plan --strict, stable: true}
     - do: |
         sh publish test t-plain 3; touch -d '13 hours ago' /var/cache/settle-apt-updated
@@ -122,8 +121,8 @@
         rm /var/cache/settle-apt-updated; touch -d '1 hour ago' /var/cache/settle-apt-pending
         settle plan --report metrics=out | grep 'first failed 6. minutes ago'; grep -E '^settle_resource_index_age_seconds.*} 3...$' out
         touch -d '30 hours ago' /var/cache/settle-apt-updated; apt-get update || :
-        settle apply -q --strict --detailed-exitcode >out; grep 'last succeeded 30 hours ago' out
-        test -z "$(settle apply -q --report metrics=out)"; grep -E '^settle_resource_index_age_seconds.*upgrade#all"} 108...$' out
+        settle apply -q --report metrics=metrics >out && exit 1; grep 'unmet/upgrade#all .*last succeeded 30 hours ago' out
+        grep -E '^settle_resource_index_age_seconds.*upgrade#all"} 108...$' metrics
         mv /srv/away /srv/test
         settle apply --report metrics=out; grep -E '^settle_resource_index_age_seconds.*} [0-9]{1,3}$' out
       stable: true
@@ -163,6 +162,12 @@
         sh publish test t-app 1 'Depends: t-new'; apt-get update; apt-get -y install t-app
         sed -i 's/t-pinned:/t-app: {ensure: absent}, &/' settle.yaml; settle apply
       shows: ["- t-new 1"]
+    # Without a security suite, security is unmet.
+    - do: |
+        cp /etc/apt/sources.list sources; sed -i /test-security/d /etc/apt/sources.list
+        settle plan reboot.yaml >out || :; cp sources /etc/apt/sources.list
+        grep 'unmet/upgrade#security .*no security suite' out
+      stable: true
     - {do: sed -i s/all:/everything:/ settle.yaml, refused: all or security}
 
 - name: two upgrades

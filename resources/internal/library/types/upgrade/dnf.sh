@@ -60,7 +60,7 @@ list_changes() {
     section ~ /^Skipping/ { kept = kept " " cell[1] }
     END { if (kept) print "@note=dnf keeps back" kept ": they lack a dependency, or need a removal" }' "$work/installed" "$work/table" | sort -k 2
   if [ "$SETTLE_PROP_name" = security ] && lacks_advisories; then
-    echo '@note=no repository has advisories, so no update counts as a security update: upgrade all instead'
+    echo '@unmet=no repository has advisories, so no update counts as a security update: upgrade all instead'
   fi
 }
 
