@@ -88,15 +88,24 @@ type Edit struct {
 	IsTracked bool   `json:"tracked,omitempty"`
 }
 
-// FindEdit returns a modified file in the directory or, if there is none, an untracked file.
+// FindEdit returns a modified file of the repository or, if there is none, an untracked file in the directory. A modified
+// file outside the directory counts, because the manifest may include it.
 func (c *Dir) FindEdit(ctx context.Context) Edit {
 	out, _ := c.repository.Run(ctx, "--no-optional-locks", "status", "--porcelain", "-z", // on error, report no edit
-		"--untracked-files=normal", "--ignore-submodules=untracked", "--", ".")
-	first, _, _ := strings.Cut(string(out), "\x00") // git lists the untracked files last
-	if len(first) < len("XY ") {
-		return Edit{}
+		"--untracked-files=normal", "--ignore-submodules=untracked")
+	for entry := range strings.SplitSeq(string(out), "\x00") { // git lists the untracked files last
+		if len(entry) < len("XY ") {
+			break
+		}
+		file, isInside := strings.CutPrefix(entry[len("XY "):], c.Prefix)
+		if !isInside {
+			file = strings.Repeat("../", strings.Count(c.Prefix, "/")) + file
+		}
+		if isTracked := entry[0] != '?'; isTracked || isInside {
+			return Edit{File: file, IsTracked: isTracked}
+		}
 	}
-	return Edit{File: strings.TrimPrefix(first[len("XY "):], c.Prefix), IsTracked: first[0] != '?'}
+	return Edit{}
 }
 
 // FindCommitTime returns when file was last committed, or the zero time if it has uncommitted changes.
