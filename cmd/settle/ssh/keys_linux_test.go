@@ -114,8 +114,8 @@ var listRuns = []struct {
 	situation, script string
 	want              []string
 }{
-	{"a found key of an edited list is revoked", `team 'a b'; team b; cat a.pub >>list`, []string{`revokes "a"`, "has: b$"}},
-	{"an undo takes only the added key", `TOP='undo: true' team 'b c'; settle undo --yes team.yaml; NAME=other team 'a b'`, []string{"NOT note: left behind", "has: a b$"}},
+	{"a found key of an edited list is revoked", `team 'a b'; team b; cat a.pub b.pub >list`, []string{`revokes "a"`, "has: b$"}},
+	{"an undo takes only the added key", `TOP='undo: auto' team 'b c'; settle undo --yes team.yaml; NAME=other team 'a b'`, []string{"NOT note: left behind", "has: a b$"}},
 	{"another manifest keeps one key of a list", `team a`, []string{"the manifest other still needs it", "has: a b$"}},
 	{"the last manifest of a key revokes it", `NAME=other team '' 'user: [kim: {}]'; team 'a b'`, []string{`revokes "b"`}},
 	{

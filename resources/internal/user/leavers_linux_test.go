@@ -91,8 +91,9 @@ func (m box) testLeavers(t *testing.T) {
 
 	m.Shell(t, "systemd-run --unit lea --uid lea -p Type=exec sleep 1000")
 	apply("", 1, "still runs", "user#lea (login)", "!stays open")
-	m.settle(t, "settle undo --yes"+flags, 1, "has only changed access", "--only 'user#lea (login)'")
-	m.settle(t, "settle undo --yes --only 'user#lea (login)'"+flags, 0)
+	m.settle(t, "settle undo --yes"+flags, 1, "has only changed access", "--only 'user#lea (in sudo)'")
+	m.settle(t, "settle undo --yes --only 'user#lea (in sudo)'"+flags, 0)
+	m.settle(t, expiry+"; id -nG lea", 0, "<30000>", "sudo")
 	apply("", 1, "stays open", "user#lea (login) since the undo")
 	m.settle(t, "settle apply --again"+flags, 1, "expired, because")
 	apply("- user: [{lea: {locked: true}}]\n", 0)
@@ -142,7 +143,7 @@ func (m box) testLeavers(t *testing.T) {
 	apply("- line: [{key: {path: /home/ole/.ssh/authorized_keys, line: '"+keyB+"'}}]\n", 0, "user#ole (login)", "user#ole (in sudo)")
 	m.settle(t, "cat /home/ole/.ssh/authorized_keys", 0, "b@test", "!a@test")
 	apply(failure, 1)
-	apply("", 0)
-	m.settle(t, "id -nG ole; cat /home/ole/.ssh/authorized_keys", 0, "!adm", "!sudo", "!b@test")
+	apply("", 1, "unmet/line#key") // the line existed before line#key declared it
+	m.settle(t, "id -nG ole; cat /home/ole/.ssh/authorized_keys", 0, "!adm", "!sudo", "b@test")
 	m.settle(t, "getent shadow ole | cut -d: -f8 | sed 's/.*/<&>/'", 0, "<2>")
 }

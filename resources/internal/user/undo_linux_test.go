@@ -41,8 +41,14 @@ var undoCases = []undoCase{
 		manifest: band + "- user: [{bea: {groups: [band], only_groups: true, ssh_keys: ['" + keyB + "']}}]",
 		shows:    []string{"bea in the group sudo", "bea in the group staff", `("a@test") of bea`, "--again --only 'user#bea'"},
 	},
-	{name: "a password", manifest: band + "- user: [{bea: {password: '" + hashTwo + "'}}]", shows: []string{"the previous password of bea"}},
-	{name: "a comment", manifest: band + "- user: [{bea: {comment: other}}]", shows: []string{"!open again"}},
+	{
+		name: "a password", before: "usermod --unlock bea", shows: []string{"the previous password of bea"},
+		manifest: band + "- user: [{bea: {password: '" + hashTwo + "'}}]",
+	},
+	{
+		name: "a comment", before: "usermod --lock bea", shows: []string{"!open again"},
+		manifest: band + "- user: [{bea: " + strings.Replace(bea, "Bea", "other", 1) + "}]",
+	},
 	{
 		name: "a removed home", manifest: band + "- user: [{bea: {ensure: absent, remove_home: true}}]", flags: " --force", shows: []string{"it removes the files in /home/bea"},
 		after: "getent shadow bea | grep -F '" + hashOne + "'; grep a@test /home/bea/.ssh/authorized_keys; test $(stat -c %U /home/bea/.ssh) = bea",
