@@ -33,7 +33,7 @@ func TestWrongCommandLinesSayWhatToWrite(t *testing.T) {
 		{"task --stream", `unknown flag --stream; leave it out, because a task always streams its output`},
 		{"task --taskfile x", `unknown flag --taskfile; to name a manifest, use -f FILE`},
 		{"task --jobs 2", `unknown flag --jobs; did you mean "--parallel"?`},
-		{"task --target x", `unknown flag --target`}, // it has no --only
+		{"task --target x", `unknown flag --target; to pass it to the task, write -- before it`}, // it has no --only
 		{"apply --zzzzzz", `unknown flag --zzzzzz`},
 		{"plan --only", `--only: REF is missing`},
 		{"plan --tags", `--tags: TAG is missing`},

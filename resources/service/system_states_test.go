@@ -32,9 +32,6 @@ systemctl enable -q gone; systemctl start gone; systemctl show -p UnitFileState 
 	if warning := "srv-generated.mount is generated from other configuration"; !strings.Contains(out, warning) {
 		h.t.Errorf("no warning %q:\n%s", warning, out)
 	}
-	if out, code := h.settle("apply", "static: {ensure: any, enable: true}"); code != 1 || !strings.Contains(out, "settle/unmet/service#static") {
-		h.t.Errorf("enabling a static unit exits %d:\n%s", code, out)
-	}
 	if strings.Contains(out, "installation config") || strings.Contains(out, "Executing") {
 		h.t.Errorf("the output is more than the changed links:\n%s", out)
 	}
@@ -46,6 +43,9 @@ systemctl enable -q gone; systemctl start gone; systemctl show -p UnitFileState 
 	plan, code := h.settle("plan --detailed-exitcode", services...)
 	if code == 1 || strings.Count(plan, "may run") < 2 || strings.Contains(plan, "would ") {
 		h.t.Errorf("plan exits %d:\n%s", code, plan)
+	}
+	if out, code := h.settle("apply", "static: {ensure: any, enable: true}"); code != 1 || !strings.Contains(out, "settle/unmet/service#static") {
+		h.t.Errorf("enabling a static unit exits %d:\n%s", code, out)
 	}
 }
 
