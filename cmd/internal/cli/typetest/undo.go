@@ -105,12 +105,20 @@ func (p *Place) runUndo() (stayed []model.Stayed) {
 		}
 	}
 	if flags == nil {
+		p.refuseFailedUndo(first)
 		return stayed
+	}
+	for i := range first.Resources {
+		if r := &first.Resources[i]; r.Status == model.Failed { // it may need an account that was kept
+			flags = append(flags, "--only", r.ID)
+		}
 	}
 	if len(first.Resources) > 0 { // the first undo has finished with the run
 		flags = append(flags, "--force")
 	}
-	return append(stayed, p.callUndo(" "+posix.Join(flags)).Undo.Stayed...)
+	second := p.callUndo(" " + posix.Join(flags))
+	p.refuseFailedUndo(second)
+	return append(stayed, second.Undo.Stayed...)
 }
 
 // callUndo runs `settle undo`, and returns its report. It ignores the exit code, which is 1 if an irreversible change blocked
@@ -124,12 +132,15 @@ func (p *Place) callUndo(flags string) *model.Report {
 		p.fail("settle undo exits %d, and has taken back no run:\n%s%s", code, out, text)
 		return &model.Report{Undo: &model.UndoReport{}}
 	}
+	return &report
+}
+
+func (p *Place) refuseFailedUndo(report *model.Report) {
 	for i := range report.Resources {
 		if r := &report.Resources[i]; r.Status == model.Failed {
 			p.fail("the undo of %s fails: %s\n%s", r.ID, r.Reason, r.Output)
 		}
 	}
-	return &report
 }
 
 // compareUndone compares a resource's plan before the change with its plan after the undo. They must be equal only if
