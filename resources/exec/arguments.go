@@ -44,6 +44,15 @@ func (c *command) decodeArguments(b *model.Body) {
 	if c.arguments = given; given == nil {
 		c.arguments = b.Texts("arguments")
 	}
+	c.checkArguments(b)
+	if c.shell && len(c.arguments) > 0 {
+		c.argv = append(c.argv, c.argv[0]) // $0
+	}
+	c.argv = append(c.argv, c.arguments...)
+}
+
+// checkArguments refuses a command that cannot take the words in c.arguments.
+func (c *command) checkArguments(b *model.Body) {
 	property := "command"
 	if b.Has("arguments") {
 		property = "arguments"
@@ -53,10 +62,6 @@ func (c *command) decodeArguments(b *model.Body) {
 	} else if !b.Footprint.TakesArguments {
 		b.Refuse(property, "it takes no words after --", "write "+allArguments+" in its shell text, or give it arguments: []")
 	}
-	if c.shell && len(c.arguments) > 0 {
-		c.argv = append(c.argv, c.argv[0]) // $0
-	}
-	c.argv = append(c.argv, c.arguments...)
 }
 
 // hasShellText reports whether a shell runs the last of c.argv. A wrapper such as env may start that shell.

@@ -16,5 +16,5 @@ func ExitProcess(code int) {
 	if code == 128+int(syscall.SIGINT) && hasSeenInterrupt.Load() {
 		proc.DieByInterrupt()
 	}
-	os.Exit(code)
+	os.Exit(code) //nolint:forbidigo // only main calls this function
 }

@@ -36,26 +36,32 @@ func Flatten(in *entry.Entries) []model.Body {
 		if r.Pair != nil { // the `undo: false` of an instance is not valid on these commands
 			delete(body.Values, "undo")
 		}
-		for _, e := range r.Upstream {
-			property := "require"
-			switch id := in.IDs[e.On]; {
-			case r.Footprint.Steps != nil: // the items stay under `steps`
-				continue
-			case e.By > model.ByNotify && !wished[entry.Wish{From: n, Edge: e}]:
-				continue
-			case e.Refresh && r.Restarts[id]:
-				property = entry.RestartOn
-			case e.Refresh:
-				property = "subscribe"
-			}
-			body.Values[property] = model.Value{Shape: model.List, Items: append(body.Values[property].Items, model.Value{Text: in.IDs[e.On]})}
-		}
-		for _, id := range r.Precedes {
-			body.Values["before"] = model.Value{Shape: model.List, Items: append(body.Values["before"].Items, model.Value{Text: id})}
-		}
+		writeEdges(in, n, wished, body.Values)
 		bodies = append(bodies, body)
 	}
 	return bodies
+}
+
+// writeEdges adds the dependencies of resource n to its properties, as explicit references.
+func writeEdges(in *entry.Entries, n int, wished map[entry.Wish]bool, values map[string]model.Value) {
+	r := &in.Resources[n]
+	for _, e := range r.Upstream {
+		property := "require"
+		switch id := in.IDs[e.On]; {
+		case r.Footprint.Steps != nil: // the items stay under `steps`
+			continue
+		case e.By > model.ByNotify && !wished[entry.Wish{From: n, Edge: e}]:
+			continue
+		case e.Refresh && r.Restarts[id]:
+			property = entry.RestartOn
+		case e.Refresh:
+			property = "subscribe"
+		}
+		values[property] = model.Value{Shape: model.List, Items: append(values[property].Items, model.Value{Text: in.IDs[e.On]})}
+	}
+	for _, id := range r.Precedes {
+		values["before"] = model.Value{Shape: model.List, Items: append(values["before"].Items, model.Value{Text: id})}
+	}
 }
 
 // flattenPins rewrites each command's `pins` as a list of resource ids, omitting resources that are not rendered.

@@ -105,6 +105,11 @@ func ListFound(last []byte) (list []*model.Creation) {
 	return list
 }
 
+// needsNoFoundEntry reports whether a pre-existing object is kept or owned, and so is never reported as found.
+func (p *Records) needsNoFoundEntry(c *model.Creation) bool {
+	return p.hasKeepOrOwn(c.ID) || p.findAccess(c).IsOwnedByDefault()
+}
+
 // encodeFound encodes the history entries for pre-existing objects after an apply. An old entry is kept if its resource did
 // not inspect the object, or if the object is orphaned but not reported yet.
 func (p *Records) encodeFound(results []model.Result) (text []byte) {
@@ -114,7 +119,7 @@ func (p *Records) encodeFound(results []model.Result) (text []byte) {
 			c.Subscribers = r.Subscribers
 		}
 		entry := strings.Join(append([]string{c.ID, c.Kind, c.Part, p.Options.Redact(c.Proofs[0]), c.Name}, c.Subscribers...), fieldEnd)
-		if p.hasSecret(entry) || p.hasKeepOrOwn(c.ID) || p.findAccess(&c).IsOwnedByDefault() {
+		if p.hasSecret(entry) || p.needsNoFoundEntry(&c) {
 			return
 		}
 		text = append(text, markFound)

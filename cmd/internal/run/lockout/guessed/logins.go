@@ -93,7 +93,7 @@ func (g *guesser) logIn(ctx context.Context, u model.Admin) error {
 		test(slices.DeleteFunc(u.Reach.ListClients(ctx), func(address string) bool { return address == loopback }))
 	}
 	if !rows.ShutsOut(u.Name) || ctx.Err() != nil {
-		return nil
+		return nil //nolint:nilerr // an interrupted test shows no lock-out
 	}
 	refused := rows.Filter(func(r model.AccessRow) bool { return r.Result == model.AccessNo })[0]
 	return fmt.Errorf("a test login of %s from %s fails: %s; if the admins come from other addresses, list those under access",
