@@ -46,7 +46,8 @@ var endedRuns = []struct{ situation, script string }{
 		want 0; test "$(expiry eli):$(keys eli)" = 2:`},
 	{"a deleted password ends, unless its user has replaced it", `
 		hash=$(openssl passwd -6 horse); password() { getent shadow $1 | cut -d: -f2; }
-		want 0 "user: [pia: {password: '$hash'}, pit: {password: '$hash'}]"; echo pit:chosen | chpasswd
+		want 0 "user: [pia: {password: '$hash', password_max_days: -1}, pit: {password: '$hash'}]"
+		echo pit:chosen | chpasswd
 		want 0 'user: [pia: {}, pit: {}]'; test "$(password pia)" = '*'; test "$(password pit)" != '*'
 		want 0 "user: [pia: {password: '$hash', password_max_days: 90}, pit: {}]"
 		want 1 'user: [pia: {}, pit: {}]'; grep 'unmet/user#pia.*maximum age' out; test "$(password pia)" = "$hash"`},

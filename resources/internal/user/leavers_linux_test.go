@@ -110,6 +110,7 @@ func (m box) testLeavers(t *testing.T) {
 	const admins = "- group: [{one: {}}, {two: {}}]\n- user: [{ida: {groups: [%s], only_groups: true}}]\n" +
 		"- file: [{/etc/sudoers.d/admins: {content: \"%%%[1]s ALL=(ALL) ALL\\n\"}}, {/srv/site: {content: %[1]s}}]\n" +
 		"checks: {site: {command: grep one /srv/site, patience: 0}}\n"
+	m.Shell(t, "rm /etc/sudoers.d/admins") // from testServer; a rule that existed before is unmet when it is deleted
 	apply(fmt.Sprintf(admins, "one"), 0)
 	apply(fmt.Sprintf(admins, "two"), 1, "check:site passes again", "may have replaced ida")
 	m.settle(t, "sudo -l -U ida", 0, "(ALL) ALL")
