@@ -41,7 +41,8 @@ func TestCaptureAged(t *testing.T) {
 		"^- file#/etc/systemd/system/one.service ", "^- file#/etc/relay/sites-enabled/blog ", "^- file#/etc/relay/sites-available/blog ")
 	m.expect("sed -i /relay.yaml/d settle.yaml; settle apply --strict; cd /; settle capture", 0,
 		"^- package#relay ", `^removed, not purged:\n  package#relay .*/etc/relay/generated`, "package#relay .*(user#relayd|more)")
-	m.expect("touch /etc/relay/new; mkdir /tmp/named; cd /tmp/named; settle capture user#forge /etc/letsencrypt/renewal; settle capture", 0,
+	m.expect(`touch /etc/relay/new; mkdir /tmp/named; cd /tmp/named; export SETTLE_STATE_DIR=/tmp/named-state
+		settle capture user#forge /etc/letsencrypt/renewal; settle capture`, 0,
 		`authorized_keys +a git server.*\n(.*\n)*  files/etc/letsencrypt/renewal/shop.conf`, `^\+ file#/etc/relay/generated`)
 
 	m.expect(`cat >captured/old.yaml <<END

@@ -159,7 +159,8 @@ func (m captured) checkGaps() {
 	m.expect(`touch "$(printf '/etc/caf\351')"; mkdir /srv/many; (cd /srv/many; seq 300 | xargs touch); rm /var/log/dpkg.log*
 		echo x >/etc/unread; chmod 0 /etc/unread; cd /; setpriv --bounding-set -dac_override,-dac_read_search settle capture`, 0,
 		`/etc/caf.+xe9 +its name`, "/srv/many +it has more than 200", "dpkg.log +it is missing", "/etc/unread +it cannot be read", `^\+ package#relay`)
-	m.expect("rm /etc/debian_version; cd /tmp; settle capture group#ops /etc/relay/generated; settle capture", 1, "nothing to do", "only on Debian and Ubuntu")
+	m.expect("rm /etc/debian_version; cd /tmp; SETTLE_STATE_DIR=/tmp/other settle capture group#ops /etc/relay/generated; settle capture", 1,
+		"nothing to do", "only on Debian and Ubuntu")
 }
 
 // checkCapture captures a machine into an empty directory. The objects have to be among the findings, and to be unchanged in the plan.
