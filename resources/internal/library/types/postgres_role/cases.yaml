@@ -56,6 +56,7 @@
         test "$(unmet '')" = 'password superuser'
         test "$(unmet 'password: ""')" = superuser
         su postgres -c "psql -Xq -c 'ALTER ROLE cy NOSUPERUSER'"; role ''
+        role 'password: horse'; role 'login: false'
       stable: true
     - resources: |
         - postgres_role: [restored: {password: hunter2-of-pg}]

@@ -36,7 +36,7 @@ judge_dropped() {
     case $state in *"$right=true"*) echo "@differs=$right" ;; esac
   done
   [ -z "${SETTLE_DROPPED_password-}" ] ||
-    echo "SELECT '@differs=password' FROM pg_authid WHERE rolname = :'name' AND rolpassword IS NOT NULL" | sql
+    echo "SELECT '@differs=password' FROM pg_authid WHERE rolname = :'name' AND rolpassword IS NOT NULL AND rolcanlogin" | sql
 }
 
 get() {
