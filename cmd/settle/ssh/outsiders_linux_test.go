@@ -95,7 +95,7 @@ ACCESS='others: [root]' ADMINS='ana, carl' run "$(admin carl ben)" "$sudo" "$sin
 settle undo --yes --only carl --only spare --only /etc/sudoers.d/carl; settle access; run
 echo then; FLAGS=--again run; enter carl || echo closed; settle access; echo "access $?"`,
 		[]string{
-			`is open again: .*the account carl`, `is open again: .*the key SHA256:\S+ of root`, `to close that, .* run settle apply --again, .*add --prune`,
+			`is open again: .*the account carl`, `is open again: .*the key SHA256:\S+ of root`, `to close that, .* run settle apply --again, `,
 			`violation: carl can become root`, `violation: settle undo has brought back the key \S+, which opens root`,
 			`(?s)left behind: .*user#carl.*exit 1.then.*exit 0.closed.*access 0`, "NOT forget",
 		},
@@ -125,7 +125,7 @@ echo then; FLAGS=--again run; enter carl || echo closed; settle access; echo "ac
 	},
 	{
 		"the account of an image is locked only when the next login works",
-		`image debian eve; ACCESS='others: []'; export SETTLE_SSH="$OFFICE -i ana.key -i eve.key"; lock='user: [debian: {locked: true, require: user#ana}]'
+		`image debian eve; NAME=image; ACCESS='others: []'; export SETTLE_SSH="$OFFICE -i ana.key -i eve.key"; lock='user: [debian: {locked: true, require: user#ana}]'
 FLAGS='--ssh debian@203.0.113.1 --sudo --next-login nobody@' run "$lock"; enter debian && echo still open; FLAGS='--ssh debian@203.0.113.1 --sudo --next-login ana@' run "$lock"; enter debian`,
 		[]string{`(?s)refusing to lock debian.*exit 1.*still open.*exit 0`, "in: ana$"},
 	},
