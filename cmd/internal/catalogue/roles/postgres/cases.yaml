@@ -52,7 +52,8 @@
   pruned: |
     ufw show added | grep 5432 && exit 1
     grep 192.0.2 /etc/postgresql/*/main/pg_hba.conf && exit 1
-    PGPASSWORD='a/b c:d@e%41' psql -h 127.0.0.1 -U my-notes -c "SELECT 1"
+    PGPASSWORD='a/b c:d@e%41' psql -h 127.0.0.1 -U my-notes -c "SELECT 1" 2>&1 | grep 'not permitted to log in'
+    su - postgres -c "psql -X my-notes -c 'SELECT 1'"
 
 - name: another host gets only the URL
   as: web1

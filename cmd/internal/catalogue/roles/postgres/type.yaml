@@ -11,7 +11,8 @@ description: |
   "settle check" finds a fault when a setting waits for a restart, the account cannot log in or use its tables,
   or an upgrade of Debian has changed the order of text.
 
-  Pruning and undo keep the database and its account. "settle help databases" shows how to drop them, and how to add accounts.
+  Pruning and undo keep the database and its account. The account loses its login when you delete the instance.
+  "settle help databases" shows how to drop them, and how to add accounts.
   settle refuses to rename an instance until you have renamed its database.
   After you have pruned the last instance, run "systemctl restart postgresql". Until then, only ufw keeps other hosts out.
 
@@ -48,7 +49,7 @@ vars:
       The role opens the port to them in ufw, and the server then listens on all addresses, which takes one restart.
       It does not turn ufw on. It does not enforce TLS, so use a private network, as of the role wireguard.
       A line of your own in pg_hba.conf remains in force, and wins if it comes first.
-      Without pruning, the last address keeps its access after you delete it.
+      Without pruning, the last address stays in pg_hba.conf after you delete it.
   separate:
     type: bool
     description: true says that this is a new database, and no rename of one that leaves the manifest in the same run
