@@ -180,7 +180,8 @@ func (h *history) chooseResources() []declaration {
 }
 
 // machineSetup makes an account and a running unit that no manifest has created.
-const machineSetup = `id old || useradd -G users -c Old -p secret-hash -e 2999-01-01 old
+// The account old has no login, because settle undo restores a person's access only with --only.
+const machineSetup = `id old || useradd -rF -G users -c Old -p '!secret-hash' -e 2999-01-01 old
 printf '[Unit]\nDefaultDependencies=no\n[Service]\nExecStart=/bin/sleep 1000\n[Install]\nWantedBy=multi-user.target\n' >/etc/systemd/system/old.service
 systemctl enable --now old`
 
