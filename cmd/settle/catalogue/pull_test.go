@@ -37,9 +37,10 @@ END
 `+commit+push+pull("shop")+"git rm -q large\n"+commit, 0, "large is stored in Git LFS", "has failed")
 
 	// An apply tests new settings.
-	p.expect(t, "sed -i 's/ref: deployed/ref: later/' pull.yaml; settle apply --limit db1", 0, "note: ", "no branch or tag later yet")
-	p.expect(t, "sed -i 's/:servers.git/:none.git/' pull.yaml; settle apply --limit db1", 1, "cannot pull from git@git.example.org:none.git")
-	p.expect(t, "git checkout -q .; settle apply --limit db1", 0, "!note: ")
+	p.expect(t, "sed -i 's/ref: deployed/ref: later/' pull.yaml\n"+commit+"settle apply --limit db1", 0, "note: ", "no branch or tag later yet")
+	p.expect(t, "sed -i 's/:servers.git/:none.git/' pull.yaml\n"+commit+"settle apply --limit db1", 1,
+		"cannot pull from git@git.example.org:none.git")
+	p.expect(t, revertTwoCommits+"settle apply --limit db1", 0, "!note: ")
 
 	// A pull that would cut itself off is undone, so that the correction arrives.
 	p.expect(t, "sed -i 's/ref: deployed/ref: later/' pull.yaml\n"+commit+push+pull("shop"), 0, "no branch or tag later", "undone")

@@ -7,6 +7,9 @@ import (
 	"testing"
 )
 
+// revertTwoCommits takes back two edits that were committed, because a host that pulls refuses uncommitted edits.
+const revertTwoCommits = "git revert --no-edit HEAD HEAD^; git push -q origin HEAD:deployed\n"
+
 func (p pair) testWireguard(t *testing.T) {
 	p.db1.Shell(t, "mkdir /srv/www; echo database >/srv/www/index.html; busybox httpd -p 6379 -h /srv/www >/dev/null 2>&1")
 	const query = "timeout 60 busybox wget -qO- 10.8.0.2:6379\n"
@@ -21,10 +24,11 @@ func (p pair) testWireguard(t *testing.T) {
 	p.expect(t, `echo '  app1: {address: 192.0.2.3}' >>hosts.yaml
 printf '  app1:\n    wireguard#wg0/public_key: "%s"\n' "$(wg genkey | wg pubkey)" >>hosts.facts.yaml
 sed -i 's/db1: 10.8.0.2}/db1: 10.8.0.2, app1: 10.8.0.3}\n          endpoints: {app1: "2001:db8::3"}/' network.yaml
-settle apply --limit web1; wg show wg0; `+query, 0, "reloaded", "10.8.0.3/32", "[2001:db8::3]:51820", "database")
+git commit -qam join; settle apply --limit web1; wg show wg0; `+query, 0, "reloaded", "10.8.0.3/32", "[2001:db8::3]:51820", "database")
 	p.expect(t, "settle check --limit web1", 0, "no fault yet: no answer through the tunnel from app1; see")
-	p.expect(t, `sed -i '$s/: .*/: ""/' hosts.facts.yaml; settle apply --limit web1; settle check --limit web1`, 0, "there is no tunnel to app1")
-	p.expect(t, "git checkout -q .; settle apply --limit web1; "+query, 0, "reloaded")
+	p.expect(t, `sed -i '$s/: .*/: ""/' hosts.facts.yaml; git commit -qam empty
+settle apply --limit web1; settle check --limit web1`, 0, "there is no tunnel to app1")
+	p.expect(t, revertTwoCommits+"settle apply --limit web1; "+query, 0, "reloaded")
 	if after := p.Shell(t, show); after != before {
 		t.Errorf("after a host has joined and left:\n%s\nbefore:\n%s", after, before)
 	}
