@@ -30,6 +30,7 @@ func (j *Request) AcquireOrWait(ctx context.Context, l *scope.Project, announce 
 			return false
 		}
 		_ = m.abandon() // nothing was written
+		j.Wait.HasReread = true
 		return true
 	}
 	held, isHeld := errors.AsType[*journal.Held](refused.Err)
@@ -51,5 +52,7 @@ func (j *Request) AcquireOrWait(ctx context.Context, l *scope.Project, announce 
 func (j *Request) hasOutdatedFacts(l *scope.Project, m *runState) bool {
 	position, hasFacts := j.lookedAt[l]
 	isOutdated := hasFacts && m.locked != nil && position != m.journalPosition
-	return isOutdated && j.Wait.HasMetRun && time.Now().Before(j.Wait.Deadline)
+	// A short run may have come and gone unseen. That counts only once, because a fact that calls settle writes each time.
+	mayBeCompetitor := j.Wait.HasMetRun || !j.Wait.HasReread
+	return isOutdated && mayBeCompetitor && time.Now().Before(j.Wait.Deadline)
 }
