@@ -30,7 +30,7 @@ func (j *Request) AcquireOrWait(ctx context.Context, l *scope.Project, announce 
 			return false
 		}
 		_ = m.abandon() // nothing was written
-		j.Wait.HasReread = true
+		j.Wait.Rereads++
 		return true
 	}
 	held, isHeld := errors.AsType[*journal.Held](refused.Err)
@@ -52,7 +52,8 @@ func (j *Request) AcquireOrWait(ctx context.Context, l *scope.Project, announce 
 func (j *Request) hasOutdatedFacts(l *scope.Project, m *runState) bool {
 	position, hasFacts := j.lookedAt[l]
 	isOutdated := hasFacts && m.locked != nil && position != m.journalPosition
-	// A short run may have come and gone unseen. That counts only once, because a fact that calls settle writes each time.
-	mayBeCompetitor := j.Wait.HasMetRun || !j.Wait.HasReread
+	// A short run may have come and gone unseen. The limit ends the loop of a fact that calls settle, and so writes each time.
+	const maxRereads = 20
+	mayBeCompetitor := j.Wait.HasMetRun || j.Wait.Rereads < maxRereads
 	return isOutdated && mayBeCompetitor && time.Now().Before(j.Wait.Deadline)
 }

@@ -17,7 +17,7 @@ const defaultWait = 10 * time.Minute
 type Wait struct {
 	Deadline  time.Time
 	HasMetRun bool // the call has seen another run with the lock
-	HasReread bool // the call has begun anew because its facts were outdated
+	Rereads   int  // how often the call has begun anew because its facts were outdated
 
 	isExplicit bool // --lock-timeout is given
 }
