@@ -39,7 +39,7 @@ func (e *Editor) BlockType() model.Type {
 		Properties: slices.Concat(blockProperties, sharedProperties("block")),
 		Decode:     e.decodeBlock,
 		Remove:     func(left model.Leftover) model.Spec { return e.remove("block", left) },
-		Usage:      model.Usage{Access: model.FindPathAccess},
+		Usage:      model.Usage{Access: findBlockAccess},
 	}
 }
 
@@ -82,4 +82,13 @@ func decodeMarker(b *model.Body, block *textedit.Block) {
 	case b.Has("comment") && !b.Values["comment"].Default:
 		b.Refuse("comment", "comment is given beside marker", "drop one of them")
 	}
+}
+
+// findBlockAccess implements model.Usage.Access. A block in pg_hba.conf admits clients to PostgreSQL. A `line` there does
+// not count, because it usually edits one of the package's own entries.
+func findBlockAccess(left model.Leftover) model.AccessRule {
+	if path.Base(left.Name) == "pg_hba.conf" {
+		return model.AccessRule{Ends: model.EndsByRemoval}
+	}
+	return model.FindPathAccess(left)
 }
