@@ -7,9 +7,10 @@ type Instance struct {
 	Dir string // the type's folder; absolute
 
 	// Data is nil unless the type has the key `data`. The other fields apply only then.
-	Data       *RoleData
-	DataName   string // the value of var.name
-	IsSeparate bool   // the instance has `separate: true`, or a fact has yet to decide whether it is enabled
+	Data        *RoleData
+	DataName    string // the value of var.name
+	IsSeparate  bool   // the instance has `separate: true`
+	IsUndecided bool   // a fact has yet to decide whether the instance is enabled
 }
 
 // RoleData is the key `data` of a type.yaml, with which a role guards its data against a rename.

@@ -13,10 +13,17 @@ import (
 	"github.com/settle-cm/settle/resources"
 )
 
+// leavingInstance is an instance that the last apply declared, and the manifest does not.
+type leavingInstance struct {
+	model.Ref
+	dataName    string // the value that var.name had
+	wasSeparate bool
+}
+
 // admitRenames refuses a run in which an instance with data leaves the manifest, and an empty instance of the same role
 // arrives. It refuses a partial run too, which would record the previous instance as orphaned and so hide the rename.
 func (r *run) admitRenames(ctx context.Context) *exit.Refusal {
-	isGuarded := func(in model.Instance) bool { return in.Data != nil && !in.IsSeparate }
+	isGuarded := func(in model.Instance) bool { return in.Data != nil && !in.IsUndecided }
 	if r.SkipGuards || !slices.ContainsFunc(r.l.Whole.Instances, isGuarded) {
 		return nil
 	}
@@ -30,6 +37,10 @@ func (r *run) admitRenames(ctx context.Context) *exit.Refusal {
 			continue
 		}
 		for _, previous := range leaving[in.Type] {
+			// If both have the key, it has probably stayed in the manifest since an earlier replacement.
+			if in.IsSeparate && !previous.wasSeparate {
+				continue
+			}
 			if reason := r.explainStranding(ctx, previous, in); reason != "" {
 				reasons = append(reasons, reason)
 			}
@@ -43,7 +54,7 @@ func (r *run) admitRenames(ctx context.Context) *exit.Refusal {
 
 // compareInstances returns the instances that the last apply declared and m does not, by type, and the ids of the
 // instances that m adds. An instance counts only if it has an enabled resource on this host.
-func compareInstances(m *model.Manifest, records []*model.Creation) (map[string][]model.Ref, map[string]bool) {
+func compareInstances(m *model.Manifest, records []*model.Creation) (map[string][]leavingInstance, map[string]bool) {
 	seen, arriving := map[string]bool{}, map[string]bool{}
 	for i := range m.Resources {
 		if resource := &m.Resources[i]; resource.Off == "" {
@@ -52,7 +63,7 @@ func compareInstances(m *model.Manifest, records []*model.Creation) (map[string]
 			}
 		}
 	}
-	leaving := map[string][]model.Ref{}
+	leaving := map[string][]leavingInstance{}
 	for _, c := range records {
 		if c.Left != 0 {
 			continue
@@ -60,29 +71,45 @@ func compareInstances(m *model.Manifest, records []*model.Creation) (map[string]
 		for _, id := range c.Instances {
 			delete(arriving, id)
 			if !seen[id] {
-				ref, _ := model.ParseRef(id)
-				seen[id], leaving[ref.Type] = true, append(leaving[ref.Type], ref)
+				previous := readInstance(c, id)
+				seen[id], leaving[previous.Type] = true, append(leaving[previous.Type], previous)
 			}
 		}
 	}
 	return leaving, arriving
 }
 
+// readInstance returns what the record has about one of its instances.
+func readInstance(c *model.Creation, id string) leavingInstance {
+	ref, _ := model.ParseRef(id)
+	in := leavingInstance{Ref: ref, dataName: ref.Name, wasSeparate: slices.Contains(c.Separate, id)}
+	for _, outer := range c.Instances { // a nested instance has the id of the enclosing instance as a prefix
+		if name, isNested := strings.CutPrefix(ref.Name, outer+"/"); isNested {
+			in.dataName = name
+		}
+	}
+	return in
+}
+
 // explainStranding returns why the empty instance next may not replace previous, or "". If the test for data fails, only
 // an apply is refused, because a plan may lack the rights for it.
-func (r *run) explainStranding(ctx context.Context, previous model.Ref, next model.Instance) string {
-	name := previous.Name[strings.LastIndex(previous.Name, "/")+1:] // a nested instance has its role's id as a prefix
-	hasData, err := resources.HasData(ctx, r.World(), next.Data, name)
-	rename := strings.NewReplacer("$1", shelltext.Quote(name), "$2", shelltext.Quote(next.DataName))
-	advice := "if it is no rename, give " + next.Ref.String() + " separate: true; for a rename, first run on this host: " +
+func (r *run) explainStranding(ctx context.Context, previous leavingInstance, next model.Instance) string {
+	hasData, err := resources.HasData(ctx, r.World(), next.Data, previous.dataName)
+	rename := strings.NewReplacer("$1", shelltext.Quote(previous.dataName), "$2", shelltext.Quote(next.DataName))
+	replacement := fmt.Sprintf("give %s separate: true", next.Ref)
+	if previous.wasSeparate {
+		const text = "remove %s in one apply and add %s in the next, because separate: true does not count if both have it"
+		replacement = fmt.Sprintf(text, previous.Ref, next.Ref)
+	}
+	advice := "if it is no rename, " + replacement + "; for a rename, first run on this host: " +
 		rename.Replace(strings.TrimSpace(next.Data.Rename))
 	switch {
 	case hasData:
 		const message = "%s: %s leaves the manifest with its data, and %s would start empty; %s"
-		return fmt.Sprintf(message, next.Pos, previous, next.Ref, advice)
+		return fmt.Sprintf(message, next.Pos, previous.Ref, next.Ref, advice)
 	case err != nil && r.Mode == mode.Apply:
 		const message = "%s: %s leaves the manifest, %s may start empty, and the test for data has failed (%v); %s"
-		return fmt.Sprintf(message, next.Pos, previous, next.Ref, err, advice)
+		return fmt.Sprintf(message, next.Pos, previous.Ref, next.Ref, err, advice)
 	}
 	return ""
 }

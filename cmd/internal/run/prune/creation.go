@@ -24,6 +24,7 @@ func (p *Records) ownedBy(c model.Creation, r *model.Resource, m *model.Manifest
 	c.Backup = r.Backup
 	c.Subscribers = r.Subscribers
 	c.Instances = r.Instances
+	c.Separate = p.selectSeparate(r.Instances)
 	c.Dependents = p.dependents()[c.ID]
 	c.Restarts = p.restarts()[c.ID]
 	c.Settings = p.listSettingDigestsOf(r)
@@ -35,6 +36,27 @@ func (p *Records) ownedBy(c model.Creation, r *model.Resource, m *model.Manifest
 	c.Rival = ""
 	c.Restored = false
 	return &c
+}
+
+// listSeparate returns the ids of the instances that have `separate: true`.
+func listSeparate(m *model.Manifest) map[string]bool {
+	ids := map[string]bool{}
+	for _, in := range m.Instances {
+		if in.IsSeparate {
+			ids[in.Ref.String()] = true
+		}
+	}
+	return ids
+}
+
+// selectSeparate returns the value of Creation.Separate for a resource of these instances.
+func (p *Records) selectSeparate(instances []string) (ids []string) {
+	for _, id := range instances {
+		if p.separate()[id] {
+			ids = append(ids, id)
+		}
+	}
+	return ids
 }
 
 // listSettingDigestsOf returns the NAME=DIGEST pairs of the external values that r's objects depend on.
@@ -67,7 +89,7 @@ func isSame(a, b *model.Creation) bool {
 		return false
 	case !slices.Equal(a.Proofs, b.Proofs), !slices.Equal(a.Settings, b.Settings):
 		return false
-	case !slices.Equal(a.After, b.After), !slices.Equal(a.Instances, b.Instances):
+	case !slices.Equal(a.After, b.After), !slices.Equal(a.Instances, b.Instances), !slices.Equal(a.Separate, b.Separate):
 		return false
 	case !slices.Equal(a.Subscribers, b.Subscribers), !slices.Equal(a.Restarts, b.Restarts):
 		return false

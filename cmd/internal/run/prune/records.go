@@ -77,6 +77,7 @@ type Records struct {
 	manifestsByDir func() map[string]string
 	enabledTypes   func() map[string]bool
 	keyHolders     func() map[model.Object]bool
+	separate       func() map[string]bool // ids of the instances with `separate: true`
 }
 
 // Leftover is an orphan: a recorded object that the manifest no longer declares.
@@ -143,6 +144,7 @@ func newRecords(opts Options) *Records {
 	p.manifestsByDir = sync.OnceValue(p.listManifestsByDir)
 	p.enabledTypes = sync.OnceValue(func() map[string]bool { return listEnabledTypes(m) })
 	p.keyHolders = sync.OnceValue(func() map[model.Object]bool { return listKeyHolders(m) })
+	p.separate = sync.OnceValue(func() map[string]bool { return listSeparate(m) })
 	return p
 }
 

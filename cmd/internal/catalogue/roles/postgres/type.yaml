@@ -49,10 +49,11 @@ vars:
       The role opens the port to them in ufw, and the server then listens on all addresses, which takes one restart.
       It does not turn ufw on. It does not enforce TLS, so use a private network, as of the role wireguard.
       A line of your own in pg_hba.conf remains in force, and wins if it comes first.
-      Without pruning, the last address stays in pg_hba.conf after you delete it.
   separate:
     type: bool
-    description: true says that this is a new database, and no rename of one that leaves the manifest in the same run
+    description: >-
+      set it to true if this database replaces an unrelated one in the same run. settle otherwise refuses the run as
+      a rename. It has no effect if the previous database had it too
   ensure: {enum: [present], description: "to stop managing the database, delete it from the manifest"}
 data:
   exists: |
