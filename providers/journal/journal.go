@@ -48,10 +48,11 @@ type Holder struct {
 	IsTask  bool              `json:"task,omitempty"`    // settle task has started the run
 	model.RunOrigin
 
-	// A task decides by these whether to wait for the lock. A holder of 0.11 or earlier has none of them.
-	Dir       string `json:"manifest_dir,omitempty"`
-	Group     int    `json:"process_group,omitempty"`
-	InputPipe string `json:"input_pipe,omitempty"` // identifies standard input, if that is a pipe
+	// A task uses these fields to decide whether to wait for the lock. settle 0.11 and earlier do not write them.
+	Dir        string `json:"manifest_dir,omitempty"`
+	Group      int    `json:"process_group,omitempty"`
+	InputPipe  string `json:"input_pipe,omitempty"`  // identifies standard input, if that is a pipe
+	OutputPipe string `json:"output_pipe,omitempty"` // the same for standard output
 }
 
 // Snapshot is the state of an identity as it was when it was read.

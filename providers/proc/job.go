@@ -15,11 +15,15 @@ import (
 // OwnGroup returns settle's process group, which a shell shares among the programs of a pipeline.
 func OwnGroup() int { return unix.Getpgrp() }
 
-// IdentifyInputPipe returns a string that is equal for processes whose standard input is the same pipe. It returns "" if
-// settle's standard input is no pipe.
-func IdentifyInputPipe() string {
+// IdentifyPipes returns a string for settle's standard input, and one for its standard output. Each is equal for processes
+// that share that pipe, and "" if the stream is no pipe.
+func IdentifyPipes() (input, output string) {
+	return identifyPipe(unix.Stdin), identifyPipe(unix.Stdout)
+}
+
+func identifyPipe(fd int) string {
 	var info unix.Stat_t
-	if unix.Fstat(unix.Stdin, &info) != nil || info.Mode&unix.S_IFMT != unix.S_IFIFO {
+	if unix.Fstat(fd, &info) != nil || info.Mode&unix.S_IFMT != unix.S_IFIFO {
 		return ""
 	}
 	return strconv.FormatUint(info.Ino, 10)

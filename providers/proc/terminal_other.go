@@ -18,8 +18,8 @@ func WatchKeys() (stop func() syscall.Signal) { return func() syscall.Signal { r
 // OwnGroup returns 0, because this system has no process groups.
 func OwnGroup() int { return 0 }
 
-// IdentifyInputPipe returns "".
-func IdentifyInputPipe() string { return "" }
+// IdentifyPipes returns empty strings.
+func IdentifyPipes() (input, output string) { return "", "" }
 
 // IsInForeground reports false.
 func IsInForeground() bool { return false }

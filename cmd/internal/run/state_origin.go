@@ -21,7 +21,8 @@ func (j *Request) newLockHolder(ctx context.Context, l *scope.Project) journal.H
 	j.EnvironSecrets.RedactData(&labels)
 	h := state.DescribeProcess(l.Report.Run, l.Report.Started, labels)
 	h.IsPartial, h.IsTask = !j.Selection.SelectsAll(), j.Task != nil
-	h.Dir, h.Group, h.InputPipe = l.Source.Dir, proc.OwnGroup(), proc.IdentifyInputPipe()
+	h.Dir, h.Group = l.Source.Dir, proc.OwnGroup()
+	h.InputPipe, h.OutputPipe = proc.IdentifyPipes()
 	if l.Guest != nil {
 		visitor := l.FindCheckout(ctx)
 		h.Commit, h.Operator = visitor.Commit, visitor.By

@@ -50,10 +50,17 @@ func (w *Wait) ExplainRefusal(dir string, holder *journal.Holder) string {
 		return "; its checkout is unknown, so only --lock-timeout TIME waits for it"
 	case !isSameDir(dir, holder.Dir): // the waiting call could deploy an older commit last
 		return "; it runs in " + holder.Dir + ", and only --lock-timeout TIME waits for another checkout"
-	case holder.Group == proc.OwnGroup() && holder.InputPipe != proc.IdentifyInputPipe(): // each would wait for the other
-		return "; both calls seem to be in one pipeline, so pass the data through a file"
+	case isInPipelineWith(holder): // each would wait for the other
+		return "; both calls seem to be in one pipeline: pass the data through a file, or give --lock-timeout TIME to wait"
 	}
 	return ""
+}
+
+// isInPipelineWith reports whether settle and holder seem to be stages of one pipeline. Such stages share neither input
+// nor output. The parallel jobs of make or of a script may have different inputs, but share their output or write to files.
+func isInPipelineWith(holder *journal.Holder) bool {
+	input, output := proc.IdentifyPipes()
+	return holder.Group == proc.OwnGroup() && holder.InputPipe != input && holder.OutputPipe != output
 }
 
 func isSameDir(a, b string) bool {
