@@ -180,6 +180,7 @@ const steadyPace = time.Second
 func (r *run) watch(ctx context.Context, verb string, restarts int) error {
 	if r.stage.Watching != nil {
 		r.stage.Watching()
+		r.stage.Watching = nil // the engine allows one call, and startParts may watch again after a reload
 	}
 	for end := time.Now().Add(r.steady); time.Now().Before(end); {
 		if err := pause(ctx, min(time.Until(end), steadyPace)); err != nil {

@@ -45,6 +45,7 @@ systemctl daemon-reload; ! systemctl start piece@manual`)
 
 	h.testUndoOfParts()
 	h.testUndoOfRepairs()
+	h.testReloadBesideAFailedPart()
 
 	defer h.logCalls()()
 	const plain = "name: plain\nresources: [service: [stay: {steady: 0}]]\n" // under its own name, it has no leftovers to ask about
@@ -121,4 +122,20 @@ resources:
 	if h.sh(askProcess) == ofTheRun {
 		h.t.Error("the process that the undone run has started still runs")
 	}
+}
+
+// The service is watched after its reload, and again after the start of its part. Later resources still run one at a time.
+func (h *host) testReloadBesideAFailedPart() {
+	h.sh("systemctl start group@twice; systemctl kill -s KILL member@twice")
+	h.await("systemctl -q is-failed member@twice")
+	h.says("apply", `name: group-twice
+resources:
+  - file: [/root/other.twice: {content: a, notify: service#group@twice}]
+  - service: [group@twice: {refresh: reload, steady: 0}]
+  - exec:
+      - defaults: {provider: shell, require: service#group@twice}
+      - first: {command: mkdir /root/busy; systemctl daemon-reload; rmdir /root/busy}
+      - second: {command: mkdir /root/busy; systemctl daemon-reload; rmdir /root/busy}
+`, 0, "exec#second")
+	h.expect("member@twice", "ActiveState", "active")
 }
