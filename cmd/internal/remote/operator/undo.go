@@ -35,19 +35,29 @@ func (c *Command) keepLastRollout(ctx context.Context, r *rollout.Run) *exit.Ref
 	}
 	var kept []hosts.Host
 	var names, left []string
+	var notes model.Problems
+	note := func(advice model.Advice) {
+		notes = append(notes, model.Problem{Pos: model.Pos{File: c.Payload.Path}, Note: true, Advice: advice})
+	}
 	for n, h := range r.Hosts {
-		if isChosen(plans[n]) {
+		switch {
+		case isChosen(plans[n]):
 			kept, names = append(kept, h), append(names, h.Name)
-		} else {
+		case isOfLast(plans[n]):
+			note(model.Advice{Message: "the undo leaves " + h.ID + " alone: " + plans[n].Error})
+		default:
 			left = append(left, h.ID)
 		}
 	}
-	if len(kept) > 0 && len(left) > 0 {
-		r.Hosts, c.names = kept, names
-		_, _ = c.warn(model.Problems{{Pos: model.Pos{File: c.Payload.Path}, Note: true, Advice: model.Advice{ // cannot fail when isStrict is false
+	if len(left) > 0 {
+		note(model.Advice{
 			Message:    "the undo leaves " + model.ListPaths(left) + " alone, where the last rollout has no run to roll back",
 			Suggestion: "to undo other runs there, give --limit " + shelltext.Quote(strings.Join(left, ",")),
-		}}}, false)
+		})
+	}
+	if len(kept) > 0 && len(notes) > 0 {
+		r.Hosts, c.names = kept, names
+		_, _ = c.warn(notes, false) // cannot fail when isStrict is false
 	}
 	return nil
 }
