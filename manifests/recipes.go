@@ -30,8 +30,8 @@ func limitLockFree(m *model.Manifest) {
 	}
 }
 
-// mayRollBack reports whether the manifest itself has a health check or an undo for a command. Those of a role concern
-// no task.
+// mayRollBack reports whether the manifest itself has a health check or an undo for a command. A role's checks and
+// undo commands do not count, because they cover no task.
 func mayRollBack(m *model.Manifest) bool {
 	hasUndo := func(r model.Resource) bool {
 		w, waits := r.Spec.(*model.Waiting)

@@ -50,7 +50,7 @@ type recipeSorter struct {
 	order     []int
 }
 
-// add appends resource n after its dependencies. Those of another resource than a recipe keep the previous order.
+// add appends resource n after its dependencies. If n is not a recipe, its dependencies keep the previous order.
 func (s *recipeSorter) add(n int) {
 	if s.isSeen[n] {
 		return

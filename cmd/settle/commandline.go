@@ -23,7 +23,7 @@ var errHelpRequested = errors.New("help was requested")
 func parseArgs(args []string, help io.Writer) (*grammar, *kong.Context, error) {
 	g := &grammar{}
 	if end := slices.Index(args, "--"); end > 0 && args[max(cmdline.FindFirstWord(args[:end]), 0)] == "task" {
-		args = args[:end] // the words of a task are no names, and kong would take quadratic time for them
+		args = args[:end] // the arguments after -- are not task names, and kong parses them in quadratic time
 	}
 	// Building the whole grammar takes longer than most runs. A command that is not
 	// among the words cannot be selected, so a parse without it gives the same result.

@@ -193,7 +193,7 @@ func (c *taskCommand) list(a *app, path string) []exit.Ending {
 	return []exit.Ending{{Report: &l.Report}}
 }
 
-// findTasks returns the id of the command for each name, alias or id in names, and each pattern with its type.
+// findTasks returns the id of the command for each name, alias or id in names. It returns a pattern as exec#PATTERN.
 func findTasks(m *model.Manifest, names []string, path string) (ids []string, refused *exit.Refusal) {
 	byName, takesArguments := map[string]string{}, map[string]bool{}
 	var known []string

@@ -65,17 +65,17 @@ func findRecipeMistake(v *schema.Vocabulary, name, properties *yaml.Node) (*yaml
 	}
 	mayHaveWork := false
 	for key := range parse.Pairs(properties) {
+		refuse := func(suggestion string) (*yaml.Node, model.Advice) {
+			message := "a task runs only on request, so it cannot have " + key.Value
+			return key, model.Advice{Message: message, Suggestion: suggestion}
+		}
 		switch key.Value {
-		case "subscribe", "notify", "refreshonly":
-			return key, model.Advice{
-				Message:    "a task runs only on request, so it cannot have " + key.Value,
-				Suggestion: "write require, or move both commands under resources",
-			}
-		case "on_request":
-			return key, model.Advice{
-				Message:    "a task runs only on request, so it cannot have on_request",
-				Suggestion: "drop it, or move the command under resources",
-			}
+		case "subscribe":
+			return refuse("write require, or move both commands under resources")
+		case "notify":
+			return refuse("list both in a task, as in all: [first, second], or move both commands under resources")
+		case "refreshonly", "on_request":
+			return refuse("drop it, or move the command under resources")
 		case "command", "steps", "require":
 			mayHaveWork = true
 		default: // an unknown property may be a misspelled `command`, and gets a better message
@@ -144,8 +144,8 @@ func (w walker) addImplied(name, properties *yaml.Node) {
 	}
 }
 
-// readCommentAbove returns the text of the comment in the line directly above a key, or "". The line alone does not
-// suffice, because it may be the end of a shell text.
+// readCommentAbove returns the text of the comment in the line directly above a key, or "". It compares that line with
+// the key's HeadComment, because a line that starts with # may be the last line of the previous task's script.
 func (w walker) readCommentAbove(key *yaml.Node) string {
 	last := strings.TrimSpace(key.HeadComment[strings.LastIndex(key.HeadComment, "\n")+1:])
 	if last == "" || last != strings.TrimSpace(w.file.Text.Line(key.Line-1)) {

@@ -67,7 +67,7 @@ func (x *names) findAll(subject entry.Subject, v model.Value, opts Options, sink
 	}
 	found, isKnown := patterns.Find(&x.in, ref, v.Pos, sink)
 	if !isKnown && !x.in.Unread[ref] && !opts.Partial && !x.in.Incomplete[ref.Type] {
-		sink.Refuse(subject.Problem(v.Pos, "no resource "+ref.String(), cmp.Or(x.suggest(ref, opts), "declare it, or drop the reference")))
+		sink.Refuse(subject.Problem(v.Pos, "no resource "+ref.String(), cmp.Or(x.suggest(ref, opts), adviseOnMissing(ref))))
 	}
 	return found
 }

@@ -116,7 +116,7 @@ func (x *names) find(link entry.Link, property string, opts Options, sink *entry
 	}
 	n, ok := x.indexes[ref]
 	if !ok && !x.in.Unread[ref] && !opts.Partial && !x.in.Incomplete[ref.Type] {
-		advice := "declare it, or drop the reference"
+		advice := adviseOnMissing(ref)
 		if property == "subscribe" && from.Type == "exec" && ref.Type == "file" {
 			advice = "declare it with its content; if settle does not write the file, name its path under inputs, without subscribe and refreshonly"
 		}
@@ -129,8 +129,16 @@ func (x *names) find(link entry.Link, property string, opts Options, sink *entry
 	return n, ok
 }
 
-// suggest returns a suggestion for a reference that names nothing, or "". An exec may be the name of another type's
-// resource that was written without its type.
+// adviseOnMissing returns the advice for a reference that names nothing, and resembles no name.
+func adviseOnMissing(ref model.Ref) string {
+	if ref.Type == "exec" { // the reference may have had no type
+		return "declare it, or drop the reference; for another type, write TYPE#NAME"
+	}
+	return "declare it, or drop the reference"
+}
+
+// suggest returns a suggestion for a reference that names nothing, or "". A reference without a type has become
+// exec#NAME, so it first looks for NAME among the other types.
 func (x *names) suggest(ref model.Ref, opts Options) string {
 	if meant := cmp.Or(x.suggestType(ref.Name, opts.Types), x.suggestPuppet(ref.Name)); meant != "" && ref.Type == "exec" {
 		return entry.DidYouMean(meant)

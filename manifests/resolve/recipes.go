@@ -5,7 +5,8 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// This file has the further commands that an entry under `tasks` requests.
+// This file finds the tasks that a task runs without naming them: the matches of a pattern, and the generators of
+// its `inputs`.
 
 // requestMatchedRecipes adds the tasks that a pattern under the `require` of a task matches to named. It leaves out a
 // task with `steps`, which nothing can require. Call it after patterns are expanded.
@@ -28,7 +29,7 @@ func isRequestable(r *model.Resource) bool {
 }
 
 // requestGenerators makes a task require the tasks that certainly generate its `inputs`. Each of pairs is {reader,
-// generator}. A pair has no dependency if that would form a cycle.
+// generator}. A pair that was dropped to avoid a cycle stays without a dependency.
 func requestGenerators(resources []model.Resource, pairs [][2]int) {
 	isPair := map[[2]int]bool{}
 	for _, pair := range pairs {

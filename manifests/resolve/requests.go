@@ -58,6 +58,9 @@ func (named requests) check(names *names, link entry.Link, by model.EdgeKind, si
 				message = in.IDs[first] + " is a task, so " + in.IDs[dependent] + " cannot subscribe to it"
 				suggestion = "move it from tasks to resources, where settle apply runs it too"
 			}
+		case by == model.ByRequire && in.Resources[first].Footprint.IsRecipe:
+			message = in.IDs[first] + " is a task, which settle apply never runs, so " + in.IDs[dependent] + " cannot require it"
+			suggestion = "move the task under resources; to set only the order, give it before: " + in.IDs[dependent]
 		case by == model.ByRequire:
 			suggestion += "; to set only the order, give " + in.IDs[first] + " before: " + in.IDs[dependent]
 		}
@@ -96,7 +99,8 @@ func limitRequests(in entry.Entries, named requests, sink *entry.Sink) {
 
 // detachOrders moves the dependencies that `before` of a command with `on_request` gives to ordinary resources from Upstream to
 // the command's Precedes, and returns the new order. So they do not affect the selection, order, pairs or rollback of a run that
-// does not request the command. A task's `before` is such an order for every dependent. If order is incomplete because of a cycle, the dependencies stay, so that the cycle can be drawn.
+// does not request the command. A task's `before` is always detached, even if the dependent also has `on_request`.
+// If order is incomplete because of a cycle, the dependencies stay, so that the cycle can be drawn.
 func detachOrders(in entry.Entries, named requests, order []int) []int {
 	if len(named) == 0 || len(order) < len(in.Resources) {
 		return order

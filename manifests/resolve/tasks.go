@@ -56,11 +56,13 @@ func refuseRequiredSteps(in entry.Entries, names *names, sink *entry.Sink) {
 		to, isOrder := names.indexes[ref], by == model.ByRequire || by == model.ByBefore
 		if isOrder && !links.IsStep && hasSteps(in.Resources[to]) {
 			subject := entry.Subject{ID: in.IDs[link.From], Property: by.String()}
+			message := in.IDs[to] + " has steps, so only settle task and other steps can name it"
 			suggestion := "list both under steps, or write that group with command: [] and require"
 			if r := &in.Resources[to]; r.Footprint.IsRecipe {
+				message = in.IDs[to] + " is a list of tasks, so only settle task and other lists can name it"
 				suggestion = "write that task as " + r.Name + ": {require: […]}, or list both in another task"
 			}
-			sink.Refuse(subject.Problem(link.Pos, in.IDs[to]+" has steps, so only settle task and other steps can name it", suggestion))
+			sink.Refuse(subject.Problem(link.Pos, message, suggestion))
 		}
 	})
 }

@@ -49,7 +49,7 @@ func listAlertProperties() (list []model.Property) {
 	}
 	return append(list,
 		model.Property{Name: "for", Kind: model.Duration, Default: "0s", Meaning: "how long the alert has to fail before that is a fault", Example: "30m"},
-		model.Property{Name: "apply", Kind: model.Bool, Default: "false", Meaning: "with true, each apply also runs the alert at its end, and a failure is unmet", Example: "true"})
+		model.Property{Name: "apply", Kind: model.Bool, Default: "false", Meaning: "with true, each apply also runs the alert at its end; a failure is reported as unmet, and the apply exits 1", Example: "true"})
 }
 
 // QuestionKey describes one of the top-level keys `checks` and `alerts`, whose entries are health checks.

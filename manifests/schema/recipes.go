@@ -8,8 +8,9 @@ var recipesKey = model.Property{
 		`A string is its command, a list its steps, and a map has the properties of an exec. ` +
 		`A map with require and no command is a group. The comment line above a name is the default description.
 
-A task runs its require in the listed order, and splits a string under arguments into words. ` +
-		`It cannot have subscribe, notify or refreshonly. See settle help tasks.`,
+A task runs its require in the listed order. It splits a literal string under arguments into words; ` +
+		`a single ${…} stays one word, unless its value is a list. ` +
+		`A task cannot have subscribe, notify, refreshonly or on_request. See settle help tasks.`,
 	Example: "{test: go test ./..., build: {command: go build, require: test}}",
 }
 

@@ -205,7 +205,8 @@ func (j *Journal) start(s Store) error {
 	}
 	j.pending = j.missingRecords(readHolder(text))
 	err = j.self.writeTo(j.lock)
-	if mayFreeSpace := j.self.IsTask && IsDiskFull(err); err != nil && !mayFreeSpace { // the lock holds without the name
+	// A task may free disk space, so it runs even if the holder cannot be written. The flock works without the holder.
+	if mayFreeSpace := j.self.IsTask && IsDiskFull(err); err != nil && !mayFreeSpace {
 		return s.explain("save state", j.lock.Name(), err)
 	}
 	if j.self.Run != "" {

@@ -11,7 +11,8 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// ownSignalTime limits the wait for settle's own copy of a key's signal. The context of a closer is not cancelled by it.
+// ownSignalTime limits the wait until settle has handled the key's signal too. The limit is needed because the signal
+// does not cancel the context of a closer.
 const ownSignalTime = 2 * time.Second
 
 // sharedTerminal is the state of a command with Command.SharesTerminal. Such a command has no process group of its own, and the

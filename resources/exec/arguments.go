@@ -28,7 +28,7 @@ const allArguments = `"$@"`
 
 const (
 	passInVariable = "pass the value in a variable instead"
-	usePlainWords  = "such words can contain only letters, digits and _ . , : / @ % + = -"
+	usePlainWords  = "pass only words of letters, digits and _ . , : / @ % + = -"
 )
 
 // decodeArguments appends the words of settle task, or else the words under `arguments`, to c.argv. It needs the decoded undo.
@@ -75,9 +75,9 @@ func isShell(word string) bool { return scripts.IsShell(filepath.Base(word)) }
 func (c *command) findArgumentConflict(b *model.Body) (message, suggestion string) {
 	switch {
 	case b.Has("creates"):
-		return "a run with other words would satisfy creates", "write inputs and generates, or " + passInVariable
+		return "creates would also skip a run with other arguments", "write inputs and generates, or " + passInVariable
 	case c.undo != nil && c.undo.word != "skip" && c.undo.word != "false":
-		return "an undo would not get the words", passInVariable
+		return "the undo command would not get the arguments", passInVariable
 	case c.shell:
 		return c.findShellConflict(b)
 	case endsWithShellText(c.argv):

@@ -18,7 +18,7 @@ The state does not record the command. So it excludes inputs, creates, undo, clo
 
 // decodeConcurrent reads `concurrent`, and refuses the properties that need the state. It needs the decoded undo.
 func (c *command) decodeConcurrent(b *model.Body) {
-	b.Footprint.IsLockFree = b.IsRecipe && !c.needsRecord(b) // the loader has the conditions that concern the manifest
+	b.Footprint.IsLockFree = b.IsRecipe && !c.needsRecord(b) // manifests.limitLockFree may clear it again
 	if !b.Bool("concurrent") {
 		return
 	}
@@ -43,7 +43,7 @@ func (c *command) decodeConcurrent(b *model.Body) {
 	}
 }
 
-// lockProperties are the properties with which a task keeps the lock, or `concurrent` decides.
+// lockProperties are the properties that keep a task from being lock-free by default. With `concurrent`, its value decides.
 var lockProperties = []string{"concurrent", "inputs", "creates", "generates", "pins", "reboots", "unchanged", "closes"}
 
 // needsRecord reports whether a task has a property that needs the state.

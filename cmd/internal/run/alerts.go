@@ -36,8 +36,12 @@ func (r *run) hasFinishedApply() bool {
 	if r.Mode != mode.Apply || r.Task != nil {
 		return false
 	}
-	awaitsReboot := slices.ContainsFunc(r.results, func(o model.Result) bool { return o.Status == model.Deferred })
-	return r.err == nil && !r.l.Report.IsUndone() && !awaitsReboot
+	return r.err == nil && !r.l.Report.IsUndone() && !r.awaitsReboot()
+}
+
+// awaitsReboot reports whether the run has left resources for the run after a reboot.
+func (r *run) awaitsReboot() bool {
+	return slices.ContainsFunc(r.results, func(o model.Result) bool { return o.Status == model.Deferred })
 }
 
 // findUnapplied returns the ids of the enabled resources that have failed, or that the run has skipped or not selected.

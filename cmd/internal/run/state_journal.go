@@ -58,5 +58,5 @@ func (r *run) startWithoutState() *runState {
 // mayLeaveIdentityUnsaved reports whether a task goes on although the disk is too full for the record of its checkout, which
 // the end of the run saves again. A rename of the state has to succeed first.
 func (r *run) mayLeaveIdentityUnsaved(refused *exit.Refusal) bool {
-	return r.l.Whole.FormerName == "" && r.scope.PassesFullDisk(refused)
+	return r.l.Whole.FormerName == "" && r.scope.SkipsManifestRecord(refused)
 }

@@ -16,14 +16,14 @@ import (
 )
 
 // Environments that differ only by --var share one state. A run for staging must not deliver, and so clear, a refresh that
-// is owed to production. A pending refresh therefore has a model.OwedRefresh.ValueSum, whose words are keyed digests of:
+// is owed to production. A pending refresh therefore stores up to four keyed digests (model.OwedRefresh.ValueSum), of:
 //
-//  1. the empty string, which identifies the key;
-//  2. the values given from outside, so that a correction in the manifest is no other environment;
-//  3. the subscriber's variables, so that a new tag for the publisher is no other environment;
+//  1. the empty string, to detect a different key;
+//  2. the values from --var, --var-file and the environment, so that an edit of the manifest is not another environment;
+//  3. the subscriber's variables, so that a new tag for the publisher is not another environment either;
 //  4. the publisher's variables, only if the run has left the subscriber out, so that one build serves any environment.
 //
-// A run is for another environment if it has the same key, and all other words differ. Secrets are left out.
+// A run is for another environment if it has the same key, and all other digests differ. Secrets are left out.
 
 // valueSums computes these digests for one run. It is safe for concurrent use.
 type valueSums struct {
@@ -87,9 +87,9 @@ func (s *valueSums) index() {
 	delete(s.used, "")
 }
 
-// listWords returns all four words for a refresh in this run, or nil if the subscriber uses no variable. isSelected is
-// about the subscriber.
-func (s *valueSums) listWords(subscriber, publisher string) (words []string, isSelected bool) {
+// listDigests returns all four digests for a refresh in this run, or nil if the subscriber uses no variable. isSelected
+// is set if the run selects the subscriber.
+func (s *valueSums) listDigests(subscriber, publisher string) (digests []string, isSelected bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.index(); s.used[subscriber] == "" || s.sum() == nil {
@@ -97,18 +97,18 @@ func (s *valueSums) listWords(subscriber, publisher string) (words []string, isS
 	}
 	const length = 12
 	for _, text := range []string{"", s.given(), s.used[subscriber], s.used[publisher]} {
-		words = append(words, s.sum()(text)[:length])
+		digests = append(digests, s.sum()(text)[:length])
 	}
-	return words, s.selected[subscriber]
+	return digests, s.selected[subscriber]
 }
 
 // compute returns the ValueSum for a refresh that this run causes.
 func (s *valueSums) compute(subscriber, publisher string) string {
-	words, isSelected := s.listWords(subscriber, publisher)
+	digests, isSelected := s.listDigests(subscriber, publisher)
 	if isSelected {
-		words = words[:3]
+		digests = digests[:3]
 	}
-	return strings.Join(words, " ")
+	return strings.Join(digests, " ")
 }
 
 // addTo adds the digests to a record by which this run may owe a refresh. A cleanup gets none, so that it always runs.
@@ -134,7 +134,7 @@ func (s *valueSums) isOfOtherEnvironment(owed model.OwedRefresh) bool {
 	if len(then) == 0 {
 		return false
 	}
-	now, _ := s.listWords(owed.ID, owed.By)
+	now, _ := s.listDigests(owed.ID, owed.By)
 	if len(now) < len(then) || now[0] != then[0] {
 		return false
 	}
@@ -162,8 +162,8 @@ func (r *run) admitValues() *exit.Refusal {
 		}
 		message := sums.describe(subscriber, owed[at].Since)
 		id := shelltext.Quote(subscriber.ID())
-		advice := "if this run replaces that run, as with a new tag, drop the refresh with settle forget " + id +
-			", and deliver it with the new values by settle apply --refresh " + id +
+		advice := "if the new values supersede the old ones, such as a new tag, run settle forget " + id +
+			", and then settle apply --refresh " + id +
 			"\nif that run was for another environment, repeat it first, " +
 			"and then give each environment its own state, as with name: app-${var.env}"
 		if r.Mode != mode.Plan {

@@ -23,8 +23,7 @@ func (r *run) reportUnmet() {
 			isIgnored[declared.ID()] = true
 		}
 	}
-	isDeferred := func(o model.Result) bool { return o.Status == model.Deferred }
-	onlyWarns := r.Task != nil || report.IsUndone() || slices.ContainsFunc(r.results, isDeferred)
+	onlyWarns := r.Task != nil || report.IsUndone() || r.awaitsReboot()
 	checkOf := map[string]int{}
 	for _, p := range found {
 		at, hasCheck := checkOf[p.ID]

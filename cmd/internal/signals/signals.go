@@ -114,7 +114,9 @@ func claimSignals() (caught chan os.Signal, release func()) {
 // A duplicate is the copy of a signal that a wrapper such as npm run has forwarded. It counts as handled, but goes to no
 // channel. Keys gets duplicates too, because it can see on the terminal whether the user has pressed Ctrl-C again.
 func PassOn(by os.Signal, isDuplicate bool) bool {
-	hasSeenInterrupt.CompareAndSwap(false, by == syscall.SIGINT)
+	if by == syscall.SIGINT {
+		hasSeenInterrupt.Store(true)
+	}
 	claims.Lock()
 	defer claims.Unlock()
 	if claims.keys.catch(by) || isDuplicate {

@@ -35,7 +35,7 @@ ufw_rule: [web: {port: 8080, protocol: tcp, OWN}]
 	h.expect(t, "settle undo --yes && settle undo --yes --force --only user#ben --only group#crew && test -d /home/ben", 0)
 	h.expect(t, look, 0, there...)
 
-	// A declared membership or allowing rule is owned by default, so these two are no longer declared.
+	// A declared membership or allow rule is owned by default, so this part leaves both out.
 	h.expect(t, "settle forget user#ben && settle forget ufw_rule#web", 0)
 	h.declare(t, pruning, "group: [crew]", "user: [ben]", "service: [old: {enable: true, steady: 0}]", "package: [old]", staying)
 	h.expect(t, "settle apply", 0)

@@ -16,8 +16,8 @@ import (
 	"github.com/settle-cm/settle/resources/internal/sshkeys"
 )
 
-// warnOfAccess reports if sshd would not accept the declared keys, or would also accept undeclared keys.
-func (c *comparison) warnOfAccess(home string) {
+// checkAccess adds an unmet difference if sshd would not accept the declared keys, or would also accept undeclared keys.
+func (c *comparison) checkAccess(home string) {
 	if c.locked != nil && *c.locked { // a locked account should accept no key
 		return
 	}
@@ -25,7 +25,7 @@ func (c *comparison) warnOfAccess(home string) {
 	files := server.KeyFilesOf(c.name, home, c.have.UID)
 	for _, file := range files {
 		if file != own {
-			c.warnOfOtherKeys(file, disk.IsWithin(file, home))
+			c.checkOtherKeys(file, disk.IsWithin(file, home))
 		}
 	}
 	if len(c.keys) == 0 {
@@ -41,7 +41,7 @@ func (c *comparison) warnOfAccess(home string) {
 	} else if !server.Varies && !slices.ContainsFunc(files, c.containsKeys) {
 		c.addUnmet(fmt.Sprintf("sshd does not read %s: its AuthorizedKeysFile is %s; declare the keys there with file", own, strings.Join(server.KeyFiles, " ")))
 	}
-	c.warnOfExpiry()
+	c.checkExpiry()
 }
 
 // readSSHD returns sshd's settings for the user. If the plan changes /etc/ssh, they are marked as uncertain.
@@ -85,9 +85,9 @@ func (c *comparison) warn(text string) { c.Warnings = append(c.Warnings, text) }
 
 func (c *comparison) addUnmet(text string) { c.Unmet = append(c.Unmet, text) }
 
-// warnOfOtherKeys reports undeclared keys in another file that sshd reads. The file is kept, since it may contain a
+// checkOtherKeys reports undeclared keys in another file that sshd reads. The file is kept, since it may contain a
 // hosting provider's key. A file outside the home is the admin's, and gets only a note.
-func (c *comparison) warnOfOtherKeys(file string, isInHome bool) {
+func (c *comparison) checkOtherKeys(file string, isInHome bool) {
 	found, err := c.env.Disk.Look(file)
 	if err != nil || found.Kind == disk.Missing || path.Base(found.Target) == keyFile || c.isDeclaredFile(file) {
 		return
@@ -192,8 +192,8 @@ func (c *comparison) isTrustedGroup(name string) bool {
 	return err == nil && name == c.primaryGroup() && (g == nil || !c.isShared(g))
 }
 
-// warnOfExpiry reports if account or password expiry blocks ssh logins.
-func (c *comparison) warnOfExpiry() {
+// checkExpiry adds an unmet difference if account or password expiry blocks ssh logins.
+func (c *comparison) checkExpiry() {
 	if c.isExpired() && c.locked == nil {
 		c.addUnmet("the account has expired, so no key opens it: set locked to true or false")
 	}

@@ -18,3 +18,5 @@ tasks:
   script: |
     cd web && make
     make install
+resources:
+  - exec: [after-task: {command: make, require: once}]

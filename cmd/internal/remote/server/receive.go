@@ -5,9 +5,9 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"syscall"
 
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
+	"github.com/settle-cm/settle/providers/journal"
 )
 
 // receive unpacks the controller's files into this run's temporary directory. The archive is cached until an apply uses it,
@@ -17,7 +17,7 @@ func (s *Site) receive() error {
 		return nil
 	}
 	err := s.fetch(true)
-	if errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT) { // the files may fit if the archive is not cached
+	if journal.IsDiskFull(err) { // the files may fit if the archive is not cached
 		return s.fetch(false)
 	}
 	return err

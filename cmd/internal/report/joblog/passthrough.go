@@ -36,7 +36,7 @@ type Passthrough struct {
 	InCI    bool            // the job log shows everything but the standard output of the named commands
 	Escaper *CommandEscaper // nil unless Stdout is the log of a CI job
 
-	Quiet       bool        // announce nothing, and show only the output of commands that are named or may ask
+	Quiet       bool        // announce nothing, and show only the output of named commands and of commands that may prompt
 	StripColors bool        // remove the colours from lines with a prefix
 	Secrets     *redact.Set // as in Recorder
 

@@ -15,6 +15,7 @@ func leftBehindNotes(r *model.Report) (notes []model.Problem) {
 	var reasons []model.LeftBehind // ID and Object are unset
 	byReason := map[model.LeftBehind][]model.LeftBehind{}
 	for _, l := range r.LeftBehind {
+		// Open access is reported as unmet, and a closed account needs no note.
 		if l.Access == model.AccessUnmet || l.Access == model.AccessClosed && l.Kept == "" {
 			continue
 		}

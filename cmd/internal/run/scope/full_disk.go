@@ -20,9 +20,9 @@ func (r *Run) SkipsRecord(err error, ids ...string) bool {
 	return true
 }
 
-// PassesFullDisk is SkipsRecord for a file that describes the whole manifest. A task that selects only commands goes on,
-// because each command's own record decides whether it starts.
-func (r *Run) PassesFullDisk(err error) bool {
+// SkipsManifestRecord is SkipsRecord for a file that describes the whole manifest. A task that selects only commands
+// goes on, because each command's own record decides whether it starts.
+func (r *Run) SkipsManifestRecord(err error) bool {
 	isOther := func(resource model.Resource) bool { return !resource.Footprint.IsCommand }
 	return err != nil && !slices.ContainsFunc(r.Project.Manifest.Resources, isOther) && r.SkipsRecord(err)
 }
@@ -30,7 +30,7 @@ func (r *Run) PassesFullDisk(err error) bool {
 // NoteFullDisk reports the first write that SkipsRecord has passed over.
 func (r *Run) NoteFullDisk() {
 	if err := r.fullDisk.Load(); err != nil {
-		r.Alert("the state lacks a part of this call: "+(*err).Error(), "")
+		r.Alert("this call is not fully recorded in the state: "+(*err).Error(), "")
 	}
 }
 

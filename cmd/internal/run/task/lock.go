@@ -11,9 +11,10 @@ import (
 	"github.com/settle-cm/settle/resources/exec"
 )
 
-// A free command needs no lock: it is concurrent, a lock-free task, or the server. The server is a single last name that has the terminal,
-// and `unchanged: true` or `concurrent`. The tail is the set of free commands of the last turn, which start after the run has
-// released the lock. This file decides which commands these are, and run/task_lock.go releases the lock.
+// A free command needs no lock: it is concurrent, a lock-free task, or the server. The server is a single last name
+// that has the terminal, and `unchanged: true` or `concurrent`. The tail is the set of free commands of the last turn,
+// which start after the run has released the lock. This file decides which commands these are, and run/task_lock.go
+// releases the lock.
 
 // NeedsNoLock reports whether r may run in a call that never takes the lock. whole is its manifest.
 func NeedsNoLock(whole *model.Manifest, r *model.Resource) bool {

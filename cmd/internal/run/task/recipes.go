@@ -12,7 +12,7 @@ import (
 // marked item cannot start after the lock is released. The result is by index of the resource.
 func markListedEarlier(m *model.Manifest, mayBeLate func(*model.Resource) bool) []bool {
 	isMarked, isEarly := make([]bool, len(m.Resources)), make([]bool, len(m.Resources))
-	if !slices.ContainsFunc(m.Resources, func(r model.Resource) bool { return r.Footprint.IsRecipe }) {
+	if !hasRecipes(m) {
 		return isMarked
 	}
 	for _, n := range m.Order {
@@ -55,4 +55,8 @@ func (c *Call) FindLockFreeAmongServers(m *model.Manifest) string {
 		return m.Resources[n].ID()
 	}
 	return ""
+}
+
+func hasRecipes(m *model.Manifest) bool {
+	return slices.ContainsFunc(m.Resources, func(r model.Resource) bool { return r.Footprint.IsRecipe })
 }

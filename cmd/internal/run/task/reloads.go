@@ -153,7 +153,7 @@ func (s *Turns) addReloads(m *model.Manifest) (hasAdded bool) {
 	return hasAdded
 }
 
-// selectPlanned adds the reloads to the selection of the run that only a later load of the manifest has.
+// selectPlanned extends the run's selection with the reloads that appeared when the manifest was loaded again.
 func (s *Turns) selectPlanned() {
 	all := map[string]bool{}
 	maps.Copy(all, s.run.Selection.Reloads)
@@ -169,7 +169,7 @@ func (s *Turns) selectPlanned() {
 // orderReloads makes each entry under `tasks` wait for the reloads of the deployments that it requires. Otherwise a smoke test
 // could precede the reload, or the reload could start its deployment before an earlier item of `require`.
 func orderReloads(m *model.Manifest, reloads map[string]bool) {
-	if len(reloads) == 0 || !slices.ContainsFunc(m.Resources, func(r model.Resource) bool { return r.Footprint.IsRecipe }) {
+	if len(reloads) == 0 || !hasRecipes(m) {
 		return
 	}
 	for _, n := range slices.Clone(m.Order) {

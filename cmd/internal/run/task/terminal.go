@@ -33,8 +33,8 @@ func (s *Turns) offerTerminal(act engine.Act) engine.Act {
 
 // findUnordered returns the ids of the resources that the graph does not order against every other resource.
 //
-// All resources before a position in m.Order precede the resource there if each has a direct dependent no later than that
-// position. The same holds in reverse for the resources after the position.
+// A resource is ordered after all earlier resources in m.Order if each of them has a direct dependent at or before its
+// position. The last loop applies the mirrored test to the later resources.
 func findUnordered(m *model.Manifest) map[string]bool {
 	count := len(m.Order)
 	position, firstDependent, lastDependency := make([]int, len(m.Resources)), make([]int, count), make([]int, count)
