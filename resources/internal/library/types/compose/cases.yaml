@@ -109,10 +109,12 @@
     - do: | # only the registry gets the new image
         old=$(docker image inspect -f '{{.Id}}' 127.0.0.1:5001/box); touch image/new
         tar -C image -c . | docker import - 127.0.0.1:5001/box; docker push 127.0.0.1:5001/box; docker tag "$old" 127.0.0.1:5001/box
-        sed -i 's/{data: {}}/{data: {labels: {a: b}}}/' settle.yaml
       verify: docker exec shop-db-1 sh -c 'test -e /new && test -e /data/row' && docker ps --filter health=healthy | grep shop-db-1
-    - do: | # Compose quotes a bad value, and a renamed service leaves its volume without a name
-        cp settle.yaml saved; sed -i '/sensitive:/d; s/network_mode: none/mem_limit: "${var.key}"/; $a vars: {key: {secret: true}}' settle.yaml
+    - do: | # a changed volume is unmet, Compose quotes a bad value, and a renamed service leaves its volume without a name
+        cp settle.yaml saved; sed -i 's/{data: {}}/{data: {labels: {a: b}}}/; s/interval: 2s/interval: 1s/' settle.yaml
+        settle apply >output 2>&1 && exit 1; grep 'unmet/compose#shop .*the volume shop_data differs' output
+        docker exec shop-db-1 sh -c 'test -e /data/row'
+        cp saved settle.yaml; sed -i '/sensitive:/d; s/network_mode: none/mem_limit: "${var.key}"/; $a vars: {key: {secret: true}}' settle.yaml
         SETTLE_VAR_key='"first\second' settle plan >plan 2>&1 || grep mem_limit plan; test "$(grep -c second plan)" = 0
         sed '/sensitive:/d; s/- shop:/- store:/' saved >settle.yaml; settle apply >output 2>&1 && exit 1
         tr -s ' \n' ' ' <output | grep 'the project shop has the data'

@@ -82,7 +82,8 @@
         - nobody: {port: 23, from: []}
   verify: test "$(ufw show added | grep -c ^ufw)" = 5
   then:
-    - resources: |
+    - do: settle forget 'ufw_rule#profile' # otherwise it would end, and the new rules need an existing rule to precede
+      resources: |
         - ufw_rule:
             - lan: {port: postgresql, from: 10.9.0.0/24}
             - office: {port: 80, protocol: tcp, from: 10.1.0.0/16}
