@@ -44,6 +44,9 @@ type gateReturn struct {
 // Check skips the rollback if it would lock out the caller, and warns if that is uncertain.
 func (g *gateReturn) Check(ctx context.Context, ask model.Ask) (model.Decision, error) {
 	d, err := g.Spec.Check(ctx, ask)
+	if d.Act && model.FindGrantor(g.ret.Name) == "sshd" {
+		d.Reentries = append(d.Reentries, g.listUnrestricted()...)
+	}
 	caller := passwd.CallerBehindSu()
 	if passwd.IsRootOverSSH() && caller == "" {
 		caller = "root"
@@ -69,6 +72,16 @@ func (g *gateReturn) Check(ctx context.Context, ask model.Ask) (model.Decision, 
 	}
 	d.Warnings = append(d.Warnings, warnings...)
 	return d, nil
+}
+
+// listUnrestricted returns the access that the rollback restores by removing the only AllowUsers or AllowGroups of sshd.
+func (g *gateReturn) listUnrestricted() (reentries []model.Reentry) {
+	dir := strings.TrimSuffix(filepath.Dir(g.ret.Name), "/sshd_config.d")
+	now, next := sshd.Read(dir+"/sshd_config", dir), sshd.Overlay(g.ret.Paths).Read(dir+"/sshd_config", dir)
+	for _, keyword := range now.ListLifted(g.ret.Name, next) {
+		reentries = append(reentries, model.Reentry{Account: "the users outside " + keyword, File: g.ret.Name})
+	}
+	return reentries
 }
 
 // judgeKeys warns if the rollback removes any of the caller's authorized keys, since it is unknown which private keys the
