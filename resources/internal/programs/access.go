@@ -124,22 +124,32 @@ func (r *resource) protectDeclared(have state) error {
 // markClosed makes a rollback treat the account like a person's account.
 func (r *resource) markClosed(s *model.Subject) { s.IsGate, s.Account = true, r.object.String() }
 
-// markRevoked records in s whether a change of a declared account ends its login, or replaces its password.
-func (r *resource) markRevoked(s *model.Subject, c *change, have state) {
+// markRevoked records in s whether a change of a declared account ends its login, replaces its password, or
+// revokes a privilege. former has the previous values.
+func (r *resource) markRevoked(s *model.Subject, c *change, have state, former *resource) {
 	for property, closed := range r.Access.Close {
 		wasOpen := have.isPresent() && !slices.Contains(have[property], closed)
 		if wasOpen && (r.Absent || slices.Contains(c.changed, property)) {
 			r.markClosed(s)
 		}
 	}
-	s.Revokes = r.Access.Close != nil && s.HasSecret && !s.IsGate
+	if r.Access.Close != nil && !s.IsGate {
+		s.Revokes = s.HasSecret || c.Action == model.ActionChange && r.lacksPrivilegeOf(former)
+	}
 }
 
-// compareReopened is compareFormer for a change that has closed the account, or has replaced its password.
-func (r *resource) compareReopened(ctx context.Context, ask model.Ask, isPassword bool) (*kit.Change, error) {
+// compareReopened is compareFormer for a change that markRevoked has marked. wasClosed is set if it ended the login.
+func (r *resource) compareReopened(ctx context.Context, ask model.Ask, wasClosed bool) (*kit.Change, error) {
 	c, err := r.compareFormer(ctx, ask)
-	if err == nil && c.Action != model.NoAction {
-		c.Reentries = []model.Reentry{{Account: r.object.String(), IsPassword: isPassword}}
+	if err != nil || c.Action == model.NoAction {
+		return c, err
 	}
-	return c, err
+	way := model.Reentry{Account: r.object.String()}
+	if !wasClosed {
+		isSecret := func(cause model.Cause) bool { return findProperty(r.Properties, cause.Property).Secret }
+		way.IsPassword = slices.ContainsFunc(c.Causes, isSecret)
+		way.IsPrivilege = !way.IsPassword
+	}
+	c.Reentries = []model.Reentry{way}
+	return c, nil
 }

@@ -73,7 +73,7 @@ func (r *resource) reverse(c *change, have state, ask model.Ask) *model.Reversal
 	s := model.Subject{Object: r.object, Reverser: Reverser, Detail: detail, IsGate: len(have[saysGate]) > 0}
 	s.Account = cmp.Or(have[saysGate]...)
 	s.HasSecret = have.isPresent() && r.replacesSecret(c, former.Values)
-	r.markRevoked(&s, c, have)
+	r.markRevoked(&s, c, have, former)
 	if c.lost != "" {
 		return &model.Reversal{Subjects: []model.Subject{s}, Lasting: "it " + c.lost, Advice: "settle restore brings back the files that a change loses"}
 	}

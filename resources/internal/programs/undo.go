@@ -141,7 +141,20 @@ func (r *Runner) decodeCall(text []byte, object model.Object, dir string) (res *
 
 // NewReverser returns the functions that snapshot and restore the objects of all script types.
 func (r *Runner) NewReverser() model.Reverser {
-	return model.Reverser{Describe: r.describe, Return: r.giveBack}
+	return model.Reverser{Describe: r.describe, Return: r.giveBack, ListAccounts: listAccounts}
+}
+
+// listAccounts returns the `run_as` user and the values in a snapshot. A snapshot does not say which properties name an
+// account.
+func listAccounts(d model.Description) []string {
+	var c call
+	_ = json.Unmarshal(d.State, &c) // the undo step reports a damaged snapshot
+	values, _ := readValues(c.Values)
+	names := []string{c.RunAs}
+	for _, e := range values {
+		names = append(names, toText(e.Value))
+	}
+	return names
 }
 
 // describe takes an undo snapshot. It runs `get` with SETTLE_SECOND_LOOK, so that the script can skip network access.
@@ -184,7 +197,7 @@ func (r *Runner) giveBack(ret model.Return) model.Spec {
 		compare = former.compareRefreshed
 	case former.Access.Close != nil && (ret.Account != "" || ret.Revokes):
 		compare = func(ctx context.Context, ask model.Ask) (*kit.Change, error) {
-			return former.compareReopened(ctx, ask, ret.Revokes)
+			return former.compareReopened(ctx, ask, !ret.Revokes)
 		}
 	case former.Absent:
 		former.id, former.foreign = "", former.spared

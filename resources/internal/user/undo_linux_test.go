@@ -35,6 +35,10 @@ var undoCases = []undoCase{
 		name: "each property", manifest: "- group: [{band: {gid: 4900}}]\n" + `- user: [{bea: {uid: 4750, group: band, shell: /bin/sh, comment: "", groups: [adm], only_groups: true, ` +
 			`password: "` + hashTwo + `", password_max_days: 9, locked: true, ssh_keys: ["` + keyB + `"]}}]`,
 	},
+	{
+		name: "a file of a removed user", before: "install -o bea /dev/null /srv/owned", shows: []string{"file#/srv/owned"},
+		manifest: band + "- file: [{/srv/owned: {ensure: absent}}]", after: "test $(stat -c %U /srv/owned) = bea; rm /srv/owned",
+	},
 	{name: "a lock", manifest: band + "- user: [{bea: {locked: true}}]", shows: []string{"open again: the account bea;"}},
 	{
 		name: "a key and groups", before: "usermod -aG sudo,staff bea", after: "gpasswd -d bea sudo; gpasswd -d bea staff",

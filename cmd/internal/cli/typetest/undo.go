@@ -104,14 +104,9 @@ func (p *Place) runUndo() (stayed []model.Stayed) {
 			stayed = append(stayed, s)
 		}
 	}
+	p.refuseFailedUndo(first)
 	if flags == nil {
-		p.refuseFailedUndo(first)
 		return stayed
-	}
-	for i := range first.Resources {
-		if r := &first.Resources[i]; r.Status == model.Failed { // it may need an account that was kept
-			flags = append(flags, "--only", r.ID)
-		}
 	}
 	if len(first.Resources) > 0 { // the first undo has finished with the run
 		flags = append(flags, "--force")

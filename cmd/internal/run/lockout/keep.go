@@ -48,7 +48,7 @@ func RuleOnUndo(s undo.LoginPolicyInput) undo.Rulings {
 
 func (u *rollback) explainKept(n int) string {
 	if u.Order.KeepsAccess && isAccess(u.Changes[n]) {
-		return "access has ended, so changes of access are rolled back only with --only"
+		return "this run or a later run ended somebody's access, so changes of access are rolled back only with --only"
 	}
 	if u.keepsPassword && isSecretFile(u.Changes[n]) {
 		return "it contains a secret, and may have to match the new password of a database account"
@@ -64,11 +64,11 @@ func (u *rollback) explainKept(n int) string {
 	return ""
 }
 
-// isAccess reports whether c decides who may log in or become root. The firewall and the other settings of sshd do not
-// count.
+// isAccess reports whether c decides who may log in or become root. The firewall does not count, and neither do sshd
+// settings other than the Allow and Deny lists.
 func isAccess(c undo.Change) bool {
 	switch layer := tested.FindLayer(c.Subject); {
-	case layer == tested.LayerAccounts, layer == tested.LayerKeys, replacesDatabasePassword(c):
+	case layer == tested.LayerAccounts, layer == tested.LayerKeys, revokesInDatabase(c):
 		return true
 	case layer == tested.LayerLogin && c.Subject.Kind == model.ObjectPackage: // a new admin may need sudo
 		return c.WasAbsent
@@ -76,7 +76,10 @@ func isAccess(c undo.Change) bool {
 	return model.FindGrantor(c.Subject.Name) == "sudo" || guessed.ChangesAdmission(c)
 }
 
-func replacesDatabasePassword(c undo.Change) bool { return c.Subject.Revokes && !c.Subject.IsGate }
+// revokesInDatabase reports whether c replaces the password of a database account, or revokes one of its privileges.
+func revokesInDatabase(c undo.Change) bool { return c.Subject.Revokes && !c.Subject.IsGate }
+
+func replacesDatabasePassword(c undo.Change) bool { return revokesInDatabase(c) && c.Subject.HasSecret }
 
 func isSecretFile(c undo.Change) bool {
 	return c.Subject.Kind == model.ObjectPath && c.Subject.HasSecret && !c.WasAbsent

@@ -86,6 +86,7 @@ func TestWhatCountsAsAccess(t *testing.T) {
 		{"the removal of sudo", object(model.ObjectPackage, "sudo", false), false},
 		{"AllowGroups", withRule(model.Grant{Program: "sshd", Rule: " AllowGroups ops"}), true},
 		{"DenyUsers", withRule(model.Grant{Program: "sshd", User: "ben", Rule: "ben DenyUsers", Denies: true}), true},
+		{"a database's password or privilege", undo.Change{Subject: model.Subject{Revokes: true}}, true},
 		{"the port of sshd", withRule(model.Grant{Program: "sshd", Rule: " Port 2"}), false},
 		{"the firewall", firewall, false},
 		{"a command", command, false},

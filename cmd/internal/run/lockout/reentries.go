@@ -82,6 +82,8 @@ func nameReentry(way model.Reentry) string {
 		return "the key " + way.Key + " of " + way.Account
 	case way.IsPassword:
 		return "the previous password of " + way.Account
+	case way.IsPrivilege:
+		return "the previous privileges of " + way.Account
 	case way.Group != "":
 		return way.Account + " in the group " + way.Group
 	case way.File != "":

@@ -32,7 +32,8 @@ func ReviewAccess(ctx context.Context, r *Record, isForced bool, opts Options) (
 	rest, _ := Run(ctx, r, Order{Force: isForced, KeepsAccess: true}, opts)
 	kept.Reentries = whole.Reentries
 	for _, s := range rest.Report.Stayed {
-		isDue := func(o model.Result) bool { return o.ID == s.ID && HasWork(o) }
+		// A plan refuses some steps only because their account does not exist yet.
+		isDue := func(o model.Result) bool { return o.ID == s.ID && (HasWork(o) || s.Reason == needsRemovedAccount) }
 		if s.NeedsOnly && slices.ContainsFunc(whole.Results, isDue) {
 			kept.IDs = append(kept.IDs, s.ID)
 		}
@@ -43,6 +44,39 @@ func ReviewAccess(ctx context.Context, r *Record, isForced bool, opts Options) (
 		kept.Alone = rest.Report
 	}
 	return kept
+}
+
+// listKeptOut returns the names of the removed users and groups that Order.KeepsAccess does not restore.
+func (c *choice) listKeptOut(ctx context.Context) map[string]bool {
+	if !c.order.KeepsAccess {
+		return nil
+	}
+	names := map[string]bool{}
+	for _, it := range c.record.items {
+		isAccount := it.Kind == model.ObjectUser || it.Kind == model.ObjectGroup
+		if isAccount && !it.Former.IsAbsent && c.knows(it) {
+			now, _ := c.reversers[it.Reverser].Describe(ctx, it.Subject, "") // after an error, the account counts as present
+			names[it.Name] = names[it.Name] || now.IsAbsent
+		}
+	}
+	return names
+}
+
+const needsRemovedAccount = "it needs an account that stays removed"
+
+// keepForRemovedAccount keeps an object whose snapshot names an account that is not restored. Otherwise a file would go to
+// root, and the step of a cron job would fail.
+func (c *choice) keepForRemovedAccount(cand *candidate) *model.Stayed {
+	list := c.reversers[cand.item.Reverser].ListAccounts
+	if len(c.keptOut) == 0 || list == nil || cand.item.Former.IsAbsent {
+		return nil
+	}
+	if !slices.ContainsFunc(list(cand.item.Former), func(name string) bool { return c.keptOut[name] }) {
+		return nil
+	}
+	stayed := cand.stay(needsRemovedAccount)
+	stayed.NeedsOnly = true
+	return stayed
 }
 
 // mayBeAccess saves the additional plans for a run that has changed nothing related to logins.

@@ -28,7 +28,19 @@ func later(id string) string {
 	return id + " stays: the undo of a lock-out ends as soon as an admin gets in; "
 }
 
+const accessStays = "user#ben stays: this run or a later run ended somebody's access, " +
+	"so changes of access are rolled back only with --only"
+
 var choicesWithAccess = []choice{
+	{
+		name: "a file of a removed account stays with the account", order: undo.Order{KeepsAccess: true},
+		changes: []change{motd, {id: "path#notes", from: "of ben"}, {id: "user#ben", from: "1", isGate: true}},
+		want:    "path#motd; path#notes stays: it needs an account that stays removed; " + accessStays,
+	},
+	{
+		name: "a file of a closed account returns", order: undo.Order{KeepsAccess: true}, want: "path#notes; " + accessStays,
+		changes: []change{{id: "path#notes", from: "of ben"}, {id: "user#ben", from: "1", to: "closed", isGate: true}},
+	},
 	{
 		name: "after a lock-out the firewall goes back first, also a rule that is named ssh", changes: gates, order: layer(tested.LayerNetwork),
 		want: "rule#ssh; " + later("path#/etc/ssh/sshd_config") + later("path#/etc/sudoers") + later("user#ann") + later("path#motd") + benStays,

@@ -114,7 +114,8 @@ func (m *machine) reversers() map[string]model.Reverser {
 			return model.Description{IsAbsent: value == "", State: []byte(value), Sum: "=" + value}, nil
 		}
 	}
-	return map[string]model.Reverser{"table": {Describe: describe, Return: func(r model.Return) model.Spec {
+	words := func(d model.Description) []string { return strings.Fields(string(d.State)) }
+	return map[string]model.Reverser{"table": {Describe: describe, ListAccounts: words, Return: func(r model.Return) model.Spec {
 		m.returns[nameObject(r.Object)] = r
 		return &restorer{m, r}
 	}}}

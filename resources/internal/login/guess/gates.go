@@ -24,7 +24,7 @@ func ExplainLockOut(name string) string {
 // GuardGates wraps the reverser for paths, so that `settle undo` does not roll back sudoers, sshd or authorized_keys files
 // if that would lock out its caller.
 func GuardGates(db *passwd.Database, paths model.Reverser) model.Reverser {
-	return model.Reverser{Describe: paths.Describe, Return: func(r model.Return) model.Spec {
+	return model.Reverser{Describe: paths.Describe, ListAccounts: paths.ListAccounts, Return: func(r model.Return) model.Spec {
 		if r.IsAutomatic || r.Part != model.Whole || model.FindGrantor(r.Name) == "" && filepath.Base(r.Name) != "authorized_keys" {
 			return paths.Return(r)
 		}
