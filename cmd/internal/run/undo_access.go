@@ -20,28 +20,28 @@ func (r *run) keepAccess(ctx context.Context, record *undo.Record, q *UndoReques
 		return record, nil
 	}
 	r.l.Report.Undo = q.kept.Alone // the controller reads the run's rollout from it
-	advice := "to roll that back, give " + lockout.SpellOnly(q.kept.IDs)
+	advice := "to do so, give " + lockout.SpellOnly(q.kept.IDs)
 	if earlier := undo.FindEarlier(ctx, record, r.newReviewOptions()); earlier != nil {
 		advice += "; to roll back the run before it instead, give --run " + earlier.Run
 	}
-	const message = "%s: run %s has only changed access, which this undo leaves alone; %s"
+	const message = "%s: run %s changed nothing but access, which settle undo rolls back only if you name it; %s"
 	return nil, exit.Refuse(exit.Failed, message, r.l.Report.Manifest, record.Run(), advice).See("server-undo#access-that-returns")
 }
 
-// listPassedRuns returns the runs that are newer than q.Run and that keepAccess refuses. Without this, nobody could roll
-// back an earlier release without restoring the access that these runs have revoked.
-func (r *run) listPassedRuns(ctx context.Context, q *UndoRequest) (passed []string) {
+// listAccessOnlyRuns returns the runs that are newer than q.Run and that keepAccess refuses. Without this, nobody could
+// roll back an earlier release without restoring the access that these runs have revoked.
+func (r *run) listAccessOnlyRuns(ctx context.Context, q *UndoRequest) (accessOnly []string) {
 	for q.Run != "" && !q.IsAutomatic {
-		record, _ := undo.Locate(r.l.Store).FindForUndo(q.Force, q.Run, passed) // findRecord reports the error
+		record, _ := undo.Locate(r.l.Store).FindForUndo(q.Force, q.Run, accessOnly) // findRecord reports the error
 		if record == nil || record.Run() == q.Run {
 			break
 		}
 		if undo.ReviewAccess(ctx, record, q.Force, r.newReviewOptions()).Alone == nil {
 			break
 		}
-		passed = append(passed, record.Run())
+		accessOnly = append(accessOnly, record.Run())
 	}
-	return passed
+	return accessOnly
 }
 
 // newReviewOptions returns the options for a plan of a rollback that is not shown.

@@ -72,7 +72,7 @@ var endedRuns = []struct{ situation, script string }{
 		want 0 "$(person jan)"; SUDO_USER=jan want 1; grep 'unmet/user#jan' out; test "$(expiry jan):$(keys jan)" = :jan`},
 	{"the sessions of a leaver end, and the second pruning removes the account", `
 		export TOP='prune: true'; want 0 "$(person kai)"; open_session kai
-		want 0; grep 'sessions of kai are ended' out; await_logout kai
+		want 0; grep 'ended the open sessions of kai' out; await_logout kai
 		want 0; test -z "$(getent passwd kai)"`},
 	{"the last admin is restored, and keeps the session", `
 		mkdir /etc/sudoers.away; find /etc/sudoers.d -type f -exec mv {} /etc/sudoers.away \; ; gpasswd -M '' sudo

@@ -91,7 +91,7 @@ func (m box) testLeavers(t *testing.T) {
 
 	m.Shell(t, "systemd-run --unit lea --uid lea -p Type=exec sleep 1000")
 	apply("", 1, "still runs", "user#lea (login)", "!stays open")
-	m.settle(t, "settle undo --yes"+flags, 1, "has only changed access", "--only 'user#lea (in sudo)'")
+	m.settle(t, "settle undo --yes"+flags, 1, "changed nothing but access", "--only 'user#lea (in sudo)'")
 	m.settle(t, "settle undo --yes --only 'user#lea (in sudo)'"+flags, 0)
 	m.settle(t, expiry+"; id -nG lea", 0, "<30000>", "sudo")
 	apply("", 1, "stays open", "user#lea (login) since the undo")

@@ -97,6 +97,15 @@ func TestWhatCountsAsAccess(t *testing.T) {
 	}
 }
 
+func TestASecretFileStaysOnlyWithADatabasePassword(t *testing.T) {
+	file := undo.Change{Subject: model.Subject{Object: model.PathObject("/srv/env"), HasSecret: true}}
+	for _, isPassword := range []bool{true, false} {
+		role := undo.Change{Subject: model.Subject{Revokes: true, HasSecret: isPassword}}
+		input := undo.LoginPolicyInput{Order: undo.Order{KeepsAccess: true}, Changes: []undo.Change{file, role}}
+		expect(t, "the file is kept", lockout.RuleOnUndo(input).Changes[0].KeepReason != "", isPassword)
+	}
+}
+
 func TestWhatIgnoresPinsAndWhatIsNamedInTheReport(t *testing.T) {
 	newSudoers, layer := sudoers, undo.Order{Layer: tested.LayerRest}
 	newSudoers.WasAbsent = true

@@ -27,7 +27,8 @@ func (p *Policy) reportReplacedKeys() {
 		return
 	}
 	p.run.AddUnmet("access", p.outsiders.List.Pos,
-		replacesAllKeys+", and cannot tell whether anybody has a new private key; log in now, and correct the key if that fails")
+		replacesAllKeys+"; settle cannot test that anybody has the new private key, "+
+			"so log in now, and correct the key if that fails")
 }
 
 func (p *Policy) noteReplacedKeys() {

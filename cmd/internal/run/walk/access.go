@@ -14,8 +14,8 @@ import (
 // and ends the sessions of closed accounts.
 
 const (
-	unseenAccess = "settle ends only the access that 0.12 or later has seen declared"
-	unseenUser   = "settle expires only an account that 0.12 or later has seen declared with a key or a password"
+	unseenAccess = "settle ends access automatically only if 0.12 or later has applied its resource"
+	unseenUser   = "settle expires an account only if 0.12 or later has applied it with a key or a password"
 )
 
 // judgeAccess sets item.access, and reports the orphan as unmet if it is open.
@@ -147,7 +147,7 @@ func (w *Walk) EndSessions(ctx context.Context) {
 		case err != nil:
 			w.run.AddUnmet(r.orphan.ID, model.Pos{}, "the sessions of "+r.orphan.Name+" are still open: "+err.Error())
 		case hasEnded:
-			w.run.Alert("the sessions of "+r.orphan.Name+" are ended", "")
+			w.run.Alert("ended the open sessions of "+r.orphan.Name, "")
 		}
 	}
 }

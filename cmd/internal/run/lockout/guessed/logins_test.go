@@ -26,7 +26,7 @@ func (m *machine) testAccess(_ context.Context, list *model.Access) (rows model.
 	return rows
 }
 
-func TestLoginsWithoutTheKeyAccess(t *testing.T) {
+func TestLoginTestWithoutAnAccessSection(t *testing.T) {
 	const pam, sshd, ana, ben = "/etc/pam.d/sshd", "/etc/ssh/sshd_config.d/a.conf", "ana@127.0.0.1", "ben@127.0.0.1"
 	for _, c := range []struct {
 		name, path, before, users, after string
