@@ -29,8 +29,12 @@ func readBackups(t *testing.T, end string) string {
 // readSection returns a section of backups.md, with the id of the reader's snapshot.
 func readSection(t *testing.T, heading, id string) string {
 	t.Helper()
-	_, rest, _ := strings.Cut(readGuide(t, "backups.md", exampleID, id), "\n## "+heading+"\n")
-	return upTo(t, rest+"\n## ", "\n## ")
+	_, rest, ok := strings.Cut(readGuide(t, "backups.md", exampleID, id), "\n## "+heading+"\n")
+	if !ok {
+		t.Fatalf("backups.md lacks the section %q", heading)
+	}
+	section, _, _ := strings.Cut(rest, "\n## ")
+	return section
 }
 
 // findSnapshot returns the id of the oldest snapshot.

@@ -26,6 +26,7 @@ func TestLostServer(t *testing.T) {
 		run  func(*testing.T)
 	}{
 		{"wrong settings", old.mistype},
+		{"the last address", old.closeLastAddress},
 		{"odd databases", old.findOddDatabases},
 		{"a second cluster", old.findSecondCluster},
 		{"database servers", old.stopServers},
@@ -41,7 +42,7 @@ func TestLostServer(t *testing.T) {
 
 func startUnlisted(t *testing.T) unlisted {
 	t.Helper()
-	m := boot(t, "postgresql mariadb-server sqlite3 restic python3 openssh-client ca-certificates")
+	m := boot(t, "postgresql mariadb-server sqlite3 restic python3 openssh-client ca-certificates ufw")
 	p := newProject(t, m, "local", "backup", "job", "postgres")
 	p.share(t, "testdata/lost/data.sh")
 	p.expect(t, "cp "+p.share(t, "testdata/lost/settle.yaml")+` .
@@ -61,6 +62,8 @@ func (u unlisted) mistype(t *testing.T) {
 		u.expect(t, edit+"; settle apply", 1, "unmet", c.want)
 	}
 	u.expect(t, "settle check", 1, "a unit under stop does not exist")
+	u.expect(t, `sed 's|^\( *\)verify: .*|&\n\1dumps: {mysql-blog.sql: echo other}|' /share/settle.yaml >settle.yaml
+settle apply; job-backup-main`, 1, "two dumps have the same name: mysql-blog.sql")
 	u.expect(t, "cp /share/settle.yaml .; settle apply; settle check", 0)
 
 	// An outage fails only an apply that changes the settings.
@@ -74,12 +77,14 @@ func (u unlisted) findOddDatabases(t *testing.T) {
 	const lock = "PRAGMA locking_mode = EXCLUSIVE; PRAGMA journal_mode = WAL; "
 	u.expect(t, `cd /; for name in "ann's a/b=c" shop_old_20250102_030405; do runuser -u postgres -- createdb "$name"; done
 mariadb-admin create -- '-a b'; { printf 'SQLite format 3\0'; head -c 4080 /dev/zero; } >/srv/site/fixture.db
+sqlite3 /srv/site/cut.db 'CREATE TABLE t AS SELECT randomblob(20000)'; truncate -s 8192 /srv/site/cut.db
 sqlite3 /srv/site/newer.db '.dbconfig defensive off' 'CREATE VIEW v AS SELECT 1; PRAGMA writable_schema = ON' \
   "UPDATE sqlite_master SET sql = 'CREATE VIEW v AS syntax of a newer version'"
 `+connect("sqlite3 /srv/site/locked.db", lock+"CREATE TABLE notes AS SELECT 12345; ")+`
 job-backup-main; systemctl stop client; restic-main ls latest`, 0,
 		"postgres-ann's a%2Fb=c.dump", "mysql--a b.sql", "!_old_", "!mysql-sys",
-		"fixture.db is saved as a plain file", "!locked.db is saved", "!newer.db is saved", "!.db-shm", "![1].db is saved")
+		"fixture.db is saved as a plain file", "cut.db is saved as a plain file, because it is damaged",
+		"!locked.db is saved", "!newer.db is saved", "!.db-shm", "![1].db is saved")
 
 	// The row was only in the journal, which exclude covers.
 	u.expect(t, "restic-main dump latest /srv/site/locked.db >copy.db; sqlite3 copy.db 'SELECT * FROM notes'", 0, "12345")
@@ -102,6 +107,8 @@ func (u unlisted) stopServers(t *testing.T) {
 install -D dump /root/bin/mariadb-dump; mariadb-admin create brief
 PATH=/root/bin:$PATH job-backup-main`, 0, "Unknown database 'brief'", "the backup is complete")
 	u.expect(t, "systemctl stop mariadb; job-backup-main", 1, "a database server does not answer: mysql")
+	u.expect(t, "chmod -x /usr/sbin/mariadbd; job-backup-main || chmod +x /usr/sbin/mariadbd", 0, // as if it were removed
+		"a database server does not answer: mysql")
 	u.expect(t, `rm /var/lib/backup-main/answered-mysql; systemctl start mariadb
 printf '[client]\nuser=stranger\npassword=wrong\n' >/etc/mysql/conf.d/login.cnf
 job-backup-main || rm /etc/mysql/conf.d/login.cnf`, 0, "a database server refuses the backup: mysql")
@@ -132,6 +139,22 @@ sed -i 's/first-password/" second password "/' settle.yaml; settle apply -q; `+o
 sed -i 's/" second password "/third-password/' settle.yaml; settle apply`, 1, "the repository cannot be opened")
 	u.expect(t, "mv /mnt/backup/away /mnt/backup/restic; job-backup-main; settle check", 0, "has added the new password")
 	u.expect(t, "settle apply", 0, "has added the new password")
+
+	// Under settle 0.11, a new password has closed the backups. It has never opened them, so it can be added later.
+	u.expect(t, `rm /var/lib/backup-main/password*; sed -i s/third-password/fourth-password/ /etc/default/restic-main
+settle apply --var password=fourth-password`, 1, "declare a password that does")
+	u.expect(t, "settle apply; settle apply --var password=fourth-password; settle apply", 0, "has added the new password")
+}
+
+// closeLastAddress deletes the only address of from. The project does not prune.
+func (u unlisted) closeLastAddress(t *testing.T) {
+	t.Helper()
+	const login = "PGPASSWORD=correct-horse psql -h 192.0.2.7 -U shop -c 'SELECT 1'"
+	u.expect(t, `ip address add 192.0.2.7/32 dev lo
+sed 's|correct-horse|&, from: [192.0.2.7]|' /share/settle.yaml >settle.yaml; settle apply; `+login, 0)
+	u.expect(t, "cp /share/settle.yaml .; settle apply || ! "+login, 0, "no pg_hba.conf entry",
+		"the manifest no longer manages ufw")
+	u.expect(t, "settle apply --prune", 0)
 }
 
 func (u unlisted) replace(t *testing.T) {

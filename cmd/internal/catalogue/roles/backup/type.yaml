@@ -6,8 +6,8 @@ description: |
   "settle help backups" is the guide.
 
   An apply that changes the settings tests the paths, the volumes, the database servers, the units under stop and the
-  password. A failure is unmet, and each apply and "settle check" repeat the test until it passes. A repository that does
-  not exist yet passes. Only the first backup shows that the server may write.
+  password. If the test fails, the instance is unmet, and each apply and "settle check" repeat the test until it passes.
+  A repository that does not exist yet passes. Only the first backup shows that the server may write.
 
   A backup fails if a dump fails or is empty, if a path has lost all its files, or if restic cannot read a sample of the
   repository back. Only a complete backup removes old snapshots, and only those with its instance name, host name and
@@ -16,10 +16,10 @@ description: |
   The dumps and the copies of SQLite databases need room under /var/lib/backup-NAME while it runs, uncompressed.
   They leave 1 GiB free, or half of the free space if that is less. One that does not fit makes the backup incomplete.
 
-  Without the list postgres or mysql, a backup dumps each database of that local server, except those that a restore
-  has put aside. The backup is incomplete if the server refuses the login, or if it has answered before and is down now.
-  A restore loads such a database if this server has one of that name, or if the command names it. It loads the database
-  postgres only if named, and no database whose name has other characters than ASCII letters, digits, "_", "." and "-".
+  If postgres or mysql is unset, a backup dumps every database of that local server, except the copies that a restore has
+  put aside. The backup is incomplete if the server refuses the login, or if it has answered before and is down or removed.
+  A restore loads a dump if this server has a database of that name, or if you name the database. It loads the database
+  "postgres" only if you name it. It skips names with characters other than ASCII letters, digits, "_", "." and "-".
   A cluster of PostgreSQL other than the default is saved whole, as postgres-cluster-VERSION-NAME.sql, which you load yourself.
 
   restore-NAME lists the snapshots, and the earlier restores with the data that they have saved.
@@ -44,8 +44,8 @@ description: |
   units under stop from starting, and "settle check" finds them down.
   Ctrl-C does not end a restore, and its output is in /run/settle-restore.log.
   After a kill, the same command finishes the work.
-  A restore that loads a database touches /var/lib/settle-restore/loaded, and the role app then migrates again.
-  Until then, "settle check" reports each application that has migrate.
+  A restore that loads a database, or restores a SQLite file, touches /var/lib/settle-restore/loaded, and the role app then
+  migrates again. Until then, "settle check" reports each application that has migrate.
 
   Pruning and undo leave the repository alone, and also /var/lib/backup-NAME, which has the last working password.
   The role runs on Debian 12 and 13, and does not support the RHEL family.
@@ -97,7 +97,8 @@ vars:
       mounted inside a directory, so that the backup fails when the volume is missing.
       Each SQLite database below a path is saved as a consistent copy, in its own place. Unless it is in WAL mode, its
       writers wait while it is copied. A database that stays locked is copied between two writes, and the backup is
-      incomplete if that fails for a minute. A damaged database is saved as a plain file.
+      incomplete if that fails for a minute. A database that SQLite cannot open, such as a truncated one, is saved as a
+      plain file, with a line in the log. A file whose size is no multiple of 512 bytes does not count as a database.
       The files of any other running database, also in a container's volume, give no sound copy: use a dump.
   may_be_empty:
     type: list
@@ -134,7 +135,7 @@ vars:
     default: []
     pattern: '^/[^\x00-\x1f\x27\\*?$\[]+$'
     description: |
-      SQLite databases outside paths, or that must never be saved as a plain file
+      SQLite databases that are outside paths, or whose corruption must fail the backup
 
       /srv/shop.db is saved as sqlite-srv-shop.db, in place of the file itself. The backup waits up to ten minutes for
       a lock. It is incomplete if such a database is missing or corrupt.
@@ -144,7 +145,8 @@ vars:
     verbatim: true
     description: >-
       further dumps: the name of each file, with a command of bash that runs as root and prints the dump.
-      It does not get environment, so write PGPASSWORD=… into it; only root can read the command
+      It does not get environment, so write PGPASSWORD=… into it; only root can read the command.
+      The backup is incomplete if a database's dump has the same name
   stop:
     type: list
     default: []

@@ -28,6 +28,7 @@ LOCK_SECONDS = 5
 ATTEMPTS = 12
 NO_ROOM = 3
 IGNORE_SCHEMA = "PRAGMA writable_schema = ON"  # an application's newer SQLite may write SQL that this version cannot parse
+READ_HEADER = "PRAGMA schema_version"  # fails for a truncated file, but only before IGNORE_SCHEMA
 GONE = (FileNotFoundError, NotADirectoryError)  # a database may be deleted during the backup
 
 
@@ -36,7 +37,7 @@ class NoRoom(Exception):
 
 
 def find_databases(top: str, excludes: Excludes) -> Iterator[str]:
-    """Follows no symlink, as restic does not."""
+    """Yields the SQLite databases below top. Like restic, it follows no symlink."""
     pending = [top]
     while pending:
         path = pending.pop()
@@ -65,7 +66,7 @@ def pin(path: str) -> Iterator[int]:
 
 @contextlib.contextmanager
 def confine(directory: str) -> Iterator[None]:
-    """Makes the directory the root. SQLite runs as root here, and opens files that another user's journal names."""
+    """Chroots into the directory. SQLite runs as root, and a journal written by another user can name any file."""
     with pin("/") as root, pin(directory) as inner:
         os.fchdir(inner)
         os.chroot(".")
@@ -77,7 +78,10 @@ def confine(directory: str) -> Iterator[None]:
 
 
 def connect(path: str) -> sqlite3.Connection:
-    """A read-only connection changes no data. But it would leave the journals that it creates for an unused database in WAL mode."""
+    """Opens the database read-only.
+
+    An idle WAL database is opened read-write, so that SQLite deletes the -wal and -shm files that it creates.
+    """
     is_wal = read_sqlite_header(path)[18:19] == b"\2"
     mode = "rw" if is_wal and not os.path.exists(path + "-wal") else "ro"
     return sqlite3.connect(f"file:{quote(os.fsencode(path))}?mode={mode}", uri=True, timeout=0, isolation_level=None)
@@ -89,10 +93,11 @@ def begin_reading(source: sqlite3.Connection) -> int:
     SQLite's own timeout tries too rarely to find a gap between the commits of a busy writer.
     """
     deadline = time.monotonic() + LOCK_SECONDS
-    source.execute(IGNORE_SCHEMA)
     source.execute("BEGIN")
     while True:
         try:
+            source.execute(READ_HEADER).fetchall()
+            source.execute(IGNORE_SCHEMA)
             return source.execute("PRAGMA page_count").fetchone()[0] * source.execute("PRAGMA page_size").fetchone()[0]
         except sqlite3.OperationalError as error:
             if "locked" not in str(error) or time.monotonic() > deadline:
@@ -142,7 +147,7 @@ def copy_between_writes(path: str, copy: Path, room: int) -> bool:
         if stat_parts(path) != parts:
             return False
         with confine(os.path.realpath(work)), contextlib.closing(sqlite3.connect("/database")) as database:
-            database.executescript(f"{IGNORE_SCHEMA}; PRAGMA page_count; PRAGMA wal_checkpoint(TRUNCATE)")
+            database.executescript(f"{READ_HEADER}; {IGNORE_SCHEMA}; PRAGMA page_count; PRAGMA wal_checkpoint(TRUNCATE)")
         os.replace(f"{work}/database", copy)
     return True
 
@@ -158,7 +163,10 @@ def copy_database(path: str, copy: Path, reserve: int) -> None:
 
 
 def make_copies(directory: Path, reserve: int, tops: list[str], excludes: Excludes) -> int:
-    """A damaged database is no failure, because it may be a test fixture."""
+    """Copies each database, writes the list, and returns the exit code.
+
+    A damaged database is no failure, because it may be a test fixture.
+    """
     copied: list[str] = []
     code = 0
     for path in dict.fromkeys(path for top in tops for path in find_databases(top, excludes)):
@@ -188,7 +196,10 @@ def format_pattern(path: str) -> bytes:
 
 
 def mount_copies(directory: Path, command: list[str]) -> None:
-    """A snapshot records --exclude, and a restore would then keep a newer journal. It does not record --exclude-file."""
+    """Bind-mounts each copy over its database, and executes restic.
+
+    A snapshot records --exclude, and a restore would then keep a newer journal. It does not record --exclude-file.
+    """
     patterns: list[bytes] = []
     for number, path in enumerate(os.fsdecode((directory / "list").read_bytes()).split("\0")[:-1]):
         with contextlib.suppress(*GONE), pin(path) as original:

@@ -4,19 +4,20 @@ from __future__ import annotations
 import dataclasses
 import os
 import re
+from pathlib import Path
 
 from common import Failure, Settings
+from plan import name_dump
 from snapshot import Snapshot
 from steps import SERVERS
 
-SUFFIXES = {"postgres": ".dump", "mysql": ".sql"}
 PROGRAMS = {"postgres": "/usr/bin/pg_ctlcluster", "mysql": "/usr/sbin/mariadbd"}
 PLAIN = re.compile(r"\w[\w.-]*", re.ASCII)  # the SQL of a restore quotes no other name
 ASIDE = re.compile(r".*_(old|new)_\d{8}_\d{6}(_load|_[0-9a-f]{4})?")  # as in the script of the backup
 
 
 def list_found(settings: Settings, snapshot: Snapshot, names: list[str]) -> tuple[Settings, dict[str, str]]:
-    """Returns the settings with both lists, and by dump the saved databases that this server lacks.
+    """Returns the settings with postgres and mysql filled in, and the saved databases that this server lacks (dump → name).
 
     The snapshot may be of another server, or have a database that was dropped on purpose, so the default creates none.
     """
@@ -37,9 +38,8 @@ def list_found(settings: Settings, snapshot: Snapshot, names: list[str]) -> tupl
 
 def find_saved(kind: str, dumps: list[str]) -> dict[str, str]:
     """Returns the name of the database for each dump that a restore can load."""
-    pattern = re.compile(f"{kind}-({PLAIN.pattern}){re.escape(SUFFIXES[kind])}", re.ASCII)
-    matches = {dump: pattern.fullmatch(os.path.basename(dump)) for dump in dumps}
-    return {dump: match[1] for dump, match in matches.items() if match}
+    names = {dump: Path(dump).stem.removeprefix(f"{kind}-") for dump in dumps}
+    return {dump: name for dump, name in names.items() if PLAIN.fullmatch(name) and Path(dump).name == name_dump(kind, name)}
 
 
 def list_present(kind: str, is_needed: bool) -> list[str]:

@@ -40,7 +40,7 @@ class Plan:
     left: list[str] = field(default_factory=list)
     missing: list[str] = field(default_factory=list)  # the declared paths and databases that the snapshot lacks
     undeclared: list[str] = field(default_factory=list)  # the paths and dumps of the snapshot that the manifest lacks
-    absent: dict[str, str] = field(default_factory=dict)  # by dump, the unlisted databases that this server lacks
+    absent: dict[str, str] = field(default_factory=dict)  # dump path → name, for saved databases that this server lacks
     owners: Owners = field(default_factory=Owners)
     orphans: dict[str, list[str]] = field(default_factory=dict)  # the files that go to root, each with its unknown owners
 
@@ -56,7 +56,8 @@ def make_plan(settings: Settings, snapshot: Snapshot, names: list[str], absent: 
     live_by_source = {source: path for path in settings.paths for source in (path, os.path.realpath(path))}
     live_by_source.update({database.source: database.live for database in databases})
     saved = [*snapshot.paths, *[path for path in types if is_within(path, dumps)]]
-    plan.undeclared = [path for path in saved if path not in (*live_by_source, dumps, f"{dumps}/postgres-globals.sql")]
+    implied = (dumps, f"{dumps}/postgres-globals.sql", f"{dumps}/{name_dump('postgres', 'postgres')}")
+    plan.undeclared = [path for path in saved if path not in (*live_by_source, *implied)]
     if names:
         for name in names:
             choose_named(plan, name, databases, types)
@@ -78,9 +79,14 @@ def read_nodes(snapshot: Snapshot, paths: set[str]) -> dict[str, Node]:
     return {node["path"]: node for node in snapshot.list_nodes(["*"]) if node["path"] in paths or is_within(node["path"], dumps)}
 
 
+def name_dump(kind: str, database: str) -> str:
+    """Returns the file name that the script of the backup gives to the dump."""
+    return f"{kind}-{database}{'.dump' if kind == 'postgres' else '.sql'}"
+
+
 def list_databases(settings: Settings, dumps: str) -> list[Target]:
-    databases = [Target("postgres", f"{dumps}/postgres-{name}.dump", name) for name in settings.postgres or []]
-    databases += [Target("mysql", f"{dumps}/mysql-{name}.sql", name) for name in settings.mysql or []]
+    databases = [Target(kind, f"{dumps}/{name_dump(kind, name)}", name)
+                 for kind in SERVERS for name in getattr(settings, kind) or []]
     for path in settings.sqlite:
         databases.append(Target("sqlite", f"{dumps}/sqlite{path.replace('/', '-')}", resolve(path)))
     return databases
