@@ -12,7 +12,7 @@ type Fault struct {
 	Effect  string // completes "this copy …"
 }
 
-// Faults has the latest fault of each role that had one. The role must differ from its last faulty release, or
+// Faults maps a role to its latest fault. The role must differ from its last faulty release, or
 // `settle type update` records no new version.
 var Faults = map[string]Fault{
 	"app":         {"0.12.0", "lets a renamed application start without its data"},
@@ -23,7 +23,7 @@ var Faults = map[string]Fault{
 	"postgres":    {"0.12.0", "lets a renamed database start without its data"},
 }
 
-// Affects reports whether a copy that this version of settle made has the fault. It is false for an unknown version.
+// Affects reports whether a copy made by the given version of settle has the fault. It is false for an unknown version.
 func (f Fault) Affects(version string) bool {
 	made := parseVersion(version)
 	return made != nil && slices.Compare(made, parseVersion(f.FixedIn)) < 0

@@ -1,6 +1,8 @@
 package catalogue
 
 import (
+	"archive/zip"
+	"bytes"
 	"io/fs"
 	"maps"
 	"testing"
@@ -20,8 +22,13 @@ func TestFaultAffectsEarlierVersions(t *testing.T) {
 // An update records no new version for an unchanged role, so its copies would stay unmet.
 func TestFaultyReleasesDifferFromTheCatalogue(t *testing.T) {
 	names, _ := fs.Glob(released, "released/*.zip")
-	for i, files := range ListReleased() {
-		version := names[i][len("released/"):]
+	for _, name := range names {
+		data, _ := released.ReadFile(name)
+		files, err := zip.NewReader(bytes.NewReader(data), int64(len(data)))
+		if err != nil {
+			t.Fatalf("%s: %v", name, err)
+		}
+		version := name[len("released/"):]
 		for role, fault := range Faults {
 			if fault.Affects(version) && maps.Equal(readRole(files, role), readRole(Files(), role)) {
 				t.Errorf("%s is the same as in %s", role, version)

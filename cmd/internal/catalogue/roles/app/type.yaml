@@ -58,8 +58,9 @@ vars:
 
       bash goes on after a failure before &&, so write && only in the last line.
       It runs again after you edit build, build_environment, cwd, shared or shared_files, and after an upgrade of Debian,
-      unless a kept build matches. Every user can read what build and migrate write into the code, except a file that
-      contains a secret of environment, of 12 characters or more. An encoded secret is not found.
+      unless a kept build matches. Every user can read the files that build and migrate write. A file becomes private to user
+      if it contains a secret or a URL's password from environment, of 12 characters or more.
+      settle does not detect an encoded secret.
 
       For a private dependency, put the key and known_hosts into /var/lib/app-NAME/.ssh, as files of user with
       "before: app_version#NAME". If the account has a .ssh in a home of its own, ssh uses that directory instead.
@@ -72,7 +73,8 @@ vars:
 
       A kept build with the same variables is used again.
       Without build_environment, a change of environment keeps the build, with the values that it has stored.
-      A file with a value of build_environment stays readable, so use it for a key that nginx has to serve in a file.
+      A file that contains a value of build_environment stays readable. Put a public key here if nginx has to serve it
+      in a built file.
   migrate:
     type: string
     verbatim: true
@@ -168,7 +170,9 @@ vars:
     description: further existing directories to which the program may write. Their owners and modes have to allow that too
   separate:
     type: bool
-    description: true says that this is a new application, and no rename of one that leaves the manifest in the same run
+    description: >-
+      set it to true if this application replaces an unrelated one in the same run. settle otherwise refuses the run as
+      a rename. It has no effect if the previous application had it too
   ensure: {enum: [present], description: "to remove an application, delete it from the manifest and prune"}
 data:
   exists: |

@@ -18,13 +18,14 @@ URL_PASSWORD = re.compile(r"://[^/@:\s]*:([^/@\s]+)@")
 CLOSE_FILES = r"""
 { LC_ALL=C grep -rlaFZ -f <(printf %s "$SECRETS") . || [ $? = 1 ]; } | while IFS= read -rd '' file; do
   chmod go= "$file"
-  printf '\n@note=%q contains a secret of environment, so only %s can read it%s\n' "${file#./}" "$USER" "$ADVICE"
+  printf '\n@note=%q contains a secret of environment, so only %s can read it%s; %s\n' "${file#./}" "$USER" "$ADVICE" \
+    'if nginx has to serve this file, put the value into build_environment'
 done
 """
 
 
 def list_secrets(settings: Settings) -> list[str]:
-    """Returns the lines of the secrets that a build or migration gets, and the passwords of URLs, which it may parse."""
+    """Returns the strings to search for: each line of each secret, and the password of each URL, which a build may extract."""
     if not settings.migrate and not (settings.build and settings.build_environment is None):
         return []
     names = os.environ.get("SETTLE_HIDDEN_environment", "").splitlines()

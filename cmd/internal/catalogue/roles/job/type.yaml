@@ -21,7 +21,7 @@ vars:
     required: true
     verbatim: true
     description: |
-      text for "/bin/sh -e", or a list of exact words. It is stored with environment, in /etc/default/job-NAME
+      text for "/bin/sh -e", or a list of exact words. It is stored in /etc/default/job-NAME, which only root can read
 
       Every user sees the arguments of a running program, so prefer environment for a secret.
       Of a pipe, sh heeds only the last command. To heed each, write [bash, -eo, pipefail, -c, TEXT].

@@ -6,7 +6,7 @@ description: |
 
   The pool answers 403 for a script in such a directory, because a visitor may have uploaded the script. The code can
   still include it. If the user can write to the site's root too, as for a WordPress that updates itself, every script runs.
-  An open_basedir belongs under settings; anywhere else, it has to list /usr/local/lib/settle-php-guard.php.
+  Set open_basedir under settings. If you set it in php.ini or .user.ini, add /usr/local/lib/settle-php-guard.php to it.
 
   The pool tests at each request whether a file has changed. PHP's errors are in /var/log/nginx/error.log.
   Each pool keeps its sessions in /var/lib/php/sessions-NAME-USER, unless settings names another place.
