@@ -98,7 +98,7 @@ func (r *run) explainStranding(ctx context.Context, previous leavingInstance, ne
 	rename := strings.NewReplacer("$1", shelltext.Quote(previous.dataName), "$2", shelltext.Quote(next.DataName))
 	replacement := fmt.Sprintf("give %s separate: true", next.Ref)
 	if previous.wasSeparate {
-		const text = "remove %s in one apply and add %s in the next, because separate: true does not count if both have it"
+		const text = "remove %s in one apply and add %s in the next, because separate does not count if both have it"
 		replacement = fmt.Sprintf(text, previous.Ref, next.Ref)
 	}
 	advice := "if it is no rename, " + replacement + "; for a rename, first run on this host: " +

@@ -107,7 +107,8 @@ func (u unlisted) stopServers(t *testing.T) {
 install -D dump /root/bin/mariadb-dump; mariadb-admin create brief
 PATH=/root/bin:$PATH job-backup-main`, 0, "Unknown database 'brief'", "the backup is complete")
 	u.expect(t, "systemctl stop mariadb; job-backup-main", 1, "a database server does not answer: mysql")
-	u.expect(t, "chmod -x /usr/sbin/mariadbd; job-backup-main || chmod +x /usr/sbin/mariadbd", 0, // as if it were removed
+	// The server's package seems to be removed.
+	u.expect(t, "chmod -x /usr/sbin/mariadbd; job-backup-main || chmod +x /usr/sbin/mariadbd", 0,
 		"a database server does not answer: mysql")
 	u.expect(t, `rm /var/lib/backup-main/answered-mysql; systemctl start mariadb
 printf '[client]\nuser=stranger\npassword=wrong\n' >/etc/mysql/conf.d/login.cnf
@@ -143,7 +144,8 @@ sed -i 's/" second password "/third-password/' settle.yaml; settle apply`, 1, "t
 	// Under settle 0.11, a new password has closed the backups. It has never opened them, so it can be added later.
 	u.expect(t, `rm /var/lib/backup-main/password*; sed -i s/third-password/fourth-password/ /etc/default/restic-main
 settle apply --var password=fourth-password`, 1, "declare a password that does")
-	u.expect(t, "settle apply; settle apply --var password=fourth-password; settle apply", 0, "has added the new password")
+	u.expect(t, "settle apply; settle apply --var password=fourth-password; settle apply", 0,
+		"has added the new password")
 }
 
 // closeLastAddress deletes the only address of from. The project does not prune.

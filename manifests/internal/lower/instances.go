@@ -15,7 +15,8 @@ func (l *lowering) listInstances() (list []model.Instance) {
 		if listed.Data != nil {
 			name, _, _ := l.env.Value(in.scope, "name")
 			separate, _, _ := l.env.Value(in.scope, folders.Separate)
-			listed.DataName, listed.IsSeparate, listed.IsUndecided = show(name), show(separate) == "true", in.IsUndecided()
+			listed.DataName, listed.IsSeparate = show(name), show(separate) == "true"
+			listed.IsUndecided = in.IsUndecided()
 		}
 		list = append(list, listed)
 	}
