@@ -21,18 +21,27 @@ const (
 	SameContent = "the new url has the same content"
 )
 
-// credentials matches a URL query that carries credentials. Such a query may differ on every run.
-var credentials = model.Pattern(`(?i)(^|&)[^=&]*(sig|token|key|auth|secret|passw|credential|expires|jwt|hmac)[^=&]*=`)
+var (
+	// signature matches the query of a signed URL, whose other parameters may differ on every run too.
+	signature = model.Pattern(`(?i)(^|&)[^=&]*(sig|credential|expires|jwt|hmac)[^=&]*=`)
+	// token matches a query parameter that is a credential.
+	token = model.Pattern(`(?i)(^|&)[^=&]*(token|key|auth|secret|passw)[^=&]*=[^&]*`)
+)
 
 // Source returns a short hash that identifies the URL without revealing it. The query is included because it may select the
-// version, unless it contains credentials or a secret.
+// version, but without its tokens and secrets. The query of a signed URL is omitted.
 func (r Request) Source(redact model.Redactor) string {
 	_, query, _ := strings.Cut(r.URL, "?")
 	query, _, _ = strings.Cut(query, "#")
-	if credentials().MatchString(query) || redact.Redact(query) != query {
-		query = ""
+	address := shorten(r.Address()) + "?"
+	public := token().ReplaceAllString(redact.Redact(query), "")
+	switch {
+	case signature().MatchString(query):
+		return address + shorten("")
+	case public != query:
+		return address + shorten("") + "?" + shorten(public)
 	}
-	return shorten(r.Address()) + "?" + shorten(query)
+	return address + shorten(query)
 }
 
 func shorten(text string) string {
@@ -41,8 +50,8 @@ func shorten(text string) string {
 	return base64.RawURLEncoding.EncodeToString(sum[:length])
 }
 
-// IsOtherSource reports whether a stored Source is non-empty and differs from the current one. Version 0.1 stored only the
-// part before the query.
+// IsOtherSource reports whether a stored Source is non-empty and differs from the current one. A stored Source may lack
+// the last part: 0.1 stored no query, and 0.11 stored an empty query in place of a query with a token or a secret.
 func IsOtherSource(remembered, current string) bool {
 	return remembered != "" && remembered != current && !strings.HasPrefix(current, remembered+"?")
 }

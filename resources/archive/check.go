@@ -34,7 +34,7 @@ type view struct {
 	adjust   bool // owner or group of the archive at path
 	clean    bool // the archive at path was kept before cleanup was declared
 	compare  bool // the url is another one and the checksum is not, and nothing else downloads it
-	refetch  bool // the url is another one, there is no checksum, and no content is due otherwise
+	refetch  bool // the url has changed, there is no checksum, and nothing else needs a download
 	adopt    bool // creates exists, and the declared archive is taken for the one that made it
 	uid, gid *uint32
 	unknown  error // declared users or groups that do not exist
@@ -77,7 +77,7 @@ func (a *archive) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 	}
 	if a.hasNewSource = a.findNewSource(ctx, &v, ask); a.hasNewSource {
 		a.renew(&v)
-		v.add("the file of its url has new content", model.CauseDiffers, cmp.Or(a.extract, a.path), "content")
+		v.add("the file behind the url has new content", model.CauseDiffers, cmp.Or(a.extract, a.path), "content")
 	}
 	d.Causes, d.Traces = v.causes, a.traces()
 	switch {
@@ -141,7 +141,7 @@ func (a *archive) noteStable(v *view, ask model.Ask, d *model.Decision) {
 	switch {
 	case a.absent:
 	case a.request.Checksum.Hex == "":
-		if now.source == "" && ask.RemembersState {
+		if now.source != a.source() && ask.RemembersState {
 			now.source = a.source()
 			d.LastState = now.String()
 		}

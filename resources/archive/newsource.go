@@ -36,6 +36,7 @@ func (a *archive) decideRefetch(ctx context.Context, v *view, d *model.Decision,
 	d.Reason = strings.Join(v.reasons, "; ")
 	d.Causes = append(d.Causes, model.Cause{Kind: model.CauseManifestChanged, Property: "url"})
 	a.renew(v)
+	d.Missing = v.unpack // the next run repeats an unpacking that has failed
 	d.Obstacles, d.Reversal = a.obstacles(v, ask.Ahead), a.listSubjects(v, ask)
 	a.showPurge(ctx, v, d, ask)
 }
@@ -53,8 +54,8 @@ func (t *attempt) isKeptAlready(ctx context.Context) bool {
 	return err == nil && sum == t.sum
 }
 
-// isUnpackedAlready reports whether a new url has given the archive that was unpacked last. If the state does not know
-// that archive, an unchanged file at path counts as its source.
+// isUnpackedAlready reports whether the download from a new url equals the archive that was unpacked last. If the
+// state has no digest of that archive, it compares the download with the file at path.
 func (t *attempt) isUnpackedAlready() bool {
 	if !t.view.refetch {
 		return false
