@@ -81,7 +81,11 @@
     - do: sed -i 's/noatime,size=1m,mode=0777/mode=0700/' settle.yaml
       verify: test "$(stat -c %a /srv/hand/cache)" = 700 && ! findmnt -no OPTIONS /srv/hand/cache | grep -e noatime -e size=1024k
     - {do: "mount -o remount,noexec /srv/hand/cache", shows: [it is mounted with noexec]}
+    - do: sed -i '1i tmpfs /srv/hand/cache tmpfs size=2m' /etc/fstab
+      shows: [has 2 entries for it]
+      verify: "grep -x '# tmpfs /srv/hand/cache tmpfs size=2m' /etc/fstab && test $(grep -c '^tmpfs /srv/hand/cache' /etc/fstab) = 1"
     - do: |
+        sed -i '/^# tmpfs/d' /etc/fstab
         echo '    - /srv/hand: {source: tmpfs, fstype: tmpfs}' >>settle.yaml
         echo '    - /srv/view: {source: /srv/hand/cache, options: bind}' >>settle.yaml
         settle apply 2>&1 | tr -s ' \n' ' ' | grep 'and the mount at /srv/hand/cache'

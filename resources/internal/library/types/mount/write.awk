@@ -1,8 +1,14 @@
 # Prints the table with LINE in the place of the resource's entries. An empty LINE removes them.
+# Of several entries, LINE replaces the last. The others become comments, because systemd would use the first.
 # Needs table.awk.
 BEGIN { point = ENVIRON["SETTLE_PROP_name"] }
 
-is_own() { if (!at) at = count + 1; next }
+is_own() {
+  if (at && ENVIRON["LINE"] != "") lines[++count] = "# " previous
+  if (!at) at = count + 1
+  previous = $0
+  next
+}
 
 {
   lines[++count] = $0
