@@ -34,6 +34,15 @@
         mv cron /usr/sbin; mv crontab /usr/bin
         test "$code" = 1; grep 'unmet/cron#report .*cron is not installed' plan
       stable: true
+    - do: | # and while its service is stopped or disabled
+        systemctl stop cron; settle plan >plan && exit 1
+        grep 'unmet/cron#report .*cron is not running' plan
+        # An image build has no systemd.
+        unshare --mount sh -ec 'mount -t tmpfs none /run/systemd; settle plan'
+        systemctl reset-failed; systemctl start cron; systemctl disable cron; settle plan >plan && exit 1
+        grep 'unmet/cron#report .*cron is disabled' plan
+        systemctl enable cron
+      stable: true
     - do: echo '@hourly root second' >>/etc/cron.d/settle-report
       shows: [was edited]
     - {do: "sed -i 's/0 4 /0 24 /' settle.yaml", refused: the hour in schedule}

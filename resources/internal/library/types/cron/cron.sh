@@ -14,6 +14,23 @@ render() { awk "$@" -f "${0%/*}/render.awk"; }
 
 has_cron() { command -v cron || command -v crond || command -v crontab; } >/dev/null
 
+# check_cron prints @unmet and fails if no job runs, now or after a boot. Without systemd, as in a container or an image
+# build, something else starts cron. systemctl runs only if the symlinks of an active and enabled unit are missing.
+check_cron() {
+  has_cron || { echo '@unmet=cron is not installed, so the job does not run: install the package cron (Debian) or cronie (Fedora)' && return 1; }
+  [ -d /run/systemd/system ] || return 0
+  for unit in cron crond cronie ''; do [ ! -f "/lib/systemd/system/$unit.service" ] || break; done
+  [ -n "$unit" ] || return 0
+  if [ ! -L "/run/systemd/units/invocation:$unit.service" ] && ! systemctl -q is-active "$unit.service"; then
+    fault='is not running, so the job does not run'
+  elif [ ! -L "/etc/systemd/system/multi-user.target.wants/$unit.service" ] && ! systemctl -q is-enabled "$unit.service"; then
+    fault='is disabled, so the job will not run after a boot'
+  else
+    return 0
+  fi
+  echo "@unmet=the service $unit $fault: declare service: [$unit: {ensure: running, enable: true}]" && return 1
+}
+
 # describe prints the properties of the job in the file.
 describe() {
   awk '
@@ -64,7 +81,7 @@ get() {
     return
   fi
   echo ensure=present
-  has_cron || echo '@unmet=cron is not installed, so the job does not run: install the package cron (Debian) or cronie (Fedora)'
+  check_cron || :
   [ "$(stat -c %u:%a "$file")" = 0:600 ] || printf '@drift=%s has another owner or mode\n@lasting=it repairs the owner or mode\n' "$file"
   if render | cmp -s - "$file"; then
     printf '@same=%s\n' schedule user command environment
@@ -94,7 +111,7 @@ each() {
 
 # get_many does not call get, so a new test belongs into both.
 get_many() {
-  has_cron && [ -d /etc/cron.d ] || return 0
+  check_cron >/dev/null && [ -d /etc/cron.d ] || return 0
   private=$(find /etc/cron.d/ -maxdepth 1 -type f -uid 0 -perm 600 -printf /%f/) users=' root ' jobs=''
   eval "$SETTLE_EACH"
   [ -z "$jobs" ] || render -v many="$jobs"

@@ -71,6 +71,7 @@ get_marked() {
     return
   fi
   echo ensure=present
+  [ "$SETTLE_PROP_ensure" = absent ] || check_cron || :
   if [ "$found" = "$JOB" ]; then
     printf '@same=%s\n' schedule user command environment
     return
