@@ -47,6 +47,12 @@
     - do: sed -i s/9999/8888/ project.yaml
       verify: docker ps --no-trunc | grep 8888
       undone: docker ps --no-trunc | grep 9999
+    - do: | # unmet: a volume differs from its declaration
+        cp project.yaml saved; sed -i 's/{data: {}}/{data: {labels: {a: b}}}/' project.yaml
+        settle apply >output 2>&1 && exit 1
+        grep 'unmet/compose#wiki .*the volume wiki_data differs' output
+        mv saved project.yaml; settle apply
+      stable: true
     - do: /usr/local/sbin/docker-compose -p wiki --project-directory /srv/it*wiki up --detach debug; docker pause wiki-web-1
       shows: [wiki-web-1 is paused]
     - do: |

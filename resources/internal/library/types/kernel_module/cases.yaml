@@ -20,6 +20,14 @@
   by_hand: mkdir -p /etc/modprobe.d; echo 'install nor-this /bin/true' >/etc/modprobe.d/hardening.conf
   resources: "- kernel_module: [nor_this: {blocked: true}]"
   verify: test ! -e /etc/modprobe.d/zz-settle-nor_this.conf
+  then:
+    - do: | # unmet: another file loads an absent module
+        echo 'resources: [kernel_module: [nor_that: {ensure: absent, unload: true}]]' >other.yaml
+        mkdir -p /etc/modules-load.d; echo nor-that >/etc/modules-load.d/hand.conf
+        settle apply --no-state other.yaml >output && exit 1
+        grep 'unmet/kernel_module#nor_that .*hand.conf loads nor_that at boot' output
+        rm /etc/modules-load.d/hand.conf; settle apply --no-state other.yaml
+      stable: true
 
 - name: two spellings of a module
   resources: "- kernel_module: [usb-storage: {blocked: true}, usb_storage: {}]"

@@ -17,6 +17,15 @@
         sed -i s/permissive/enforcing/ settle.yaml /etc/selinux/config
         settle apply | tr -s ' \n' ' ' | grep 'has to be permissive.*warning.*the apply after that makes it enforcing'
       stable: true
+    - do: | # unmet: the boot overrides the mode, or has not started SELinux
+        plan_with() { unshare --mount sh -ec 'mount --bind cmdline /proc/cmdline; mount --bind /dev/null /proc/filesystems; settle plan' >plan; }
+        echo quiet >cmdline; plan_with; grep 'has not started SELinux' plan
+        echo quiet selinux=0 >cmdline; plan_with && exit 1
+        grep 'unmet/selinux#enforcing .*command line has selinux=0' plan
+        echo quiet >cmdline; touch -d 2001-01-01 /etc/selinux/config; plan_with && exit 1
+        grep 'unmet/selinux#enforcing .*has not started SELinux' plan
+        touch /etc/selinux/config
+      stable: true
     - {do: rm -r /etc/selinux/some, refused: SELinux has no policy in /etc/selinux/some}
     - {resources: "  []", do: settle apply --prune, stable: true}
 

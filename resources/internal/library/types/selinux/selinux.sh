@@ -70,6 +70,9 @@ read_command_line() {
   set +f
 }
 
+# has_booted_with_config: whether the last boot has read the present file, so that another reboot will not start SELinux.
+has_booted_with_config() { [ -e $config ] && [ "$(stat -L -c %Y $config)" -lt "$(sed -n 's/^btime //p' /proc/stat)" ]; }
+
 # report_boot: says what is left for a reboot.
 report_boot() {
   if [ "$mode" = disabled ]; then
@@ -81,7 +84,8 @@ report_boot() {
     if [ $is_off = true ]; then
       echo "@unmet=the kernel's command line has selinux=0, which keeps SELinux off: remove it, as with grubby --update-kernel ALL --remove-args selinux"
     elif [ "$boot" != disabled ] && ! grep -qw selinuxfs /proc/filesystems; then
-      echo "@note=this kernel has not started SELinux: on Debian, its command line needs security=selinux"
+      if has_booted_with_config; then kind=unmet; else kind=note; fi
+      echo "@$kind=this kernel has not started SELinux: on Debian, its command line needs security=selinux"
     fi
   elif [ -n "$forced" ] && [ $forced != "$mode" ]; then
     echo "@unmet=the command line of this boot makes SELinux $forced whatever $config says: remove enforcing= from the boot loader's entry"
