@@ -20,6 +20,7 @@ const (
 	ObjectMembership = "group membership"
 	ObjectKeys       = "ssh keys"
 	ObjectPassword   = "password of"
+	ObjectGrants     = "grants on" // the name is another object, such as a database
 )
 
 // PathObject returns the object at an absolute, clean path.

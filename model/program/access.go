@@ -6,6 +6,9 @@ type Access struct {
 	Remove bool `json:"remove,omitempty"`
 	// Close has the values that end the login of an orphaned account. The script gets them together with the identity.
 	Close map[string]string `json:"close,omitempty"`
+	// Revoke names a list with `adds: true` whose items are grants on the object. When the object is orphaned, the script
+	// gets all of them as deleted items.
+	Revoke string `json:"revoke,omitempty"`
 
 	// An object is access if it matches Only, and does not match Except. It matches a map if each property there has one
 	// of the listed values. An unset property has the value "".

@@ -17,6 +17,8 @@ import (
 // findAccess implements model.Usage.Access.
 func (k *kind) findAccess(left model.Leftover) model.AccessRule {
 	switch {
+	case left.Kind == model.ObjectGrants:
+		return model.AccessRule{Ends: model.EndsByRemoval, IncludesFound: true}
 	case k.Access.Close != nil:
 		return model.AccessRule{Ends: model.EndsByClosing}
 	case !k.Access.Remove || !k.matchesAccess(left):
@@ -43,9 +45,9 @@ func matches(values value.Map, choices map[string][]string) bool {
 	return true
 }
 
-// decidesAccess reports whether findAccess reads a property, which the ownership record must then contain.
+// decidesAccess reports whether a property is needed to end the access, so that the ownership record must contain it.
 func (k *kind) decidesAccess(property string) bool {
-	return k.Access.Only[property] != nil || k.Access.Except[property] != nil
+	return k.Access.Only[property] != nil || k.Access.Except[property] != nil || k.Access.Revoke == property
 }
 
 // needAccounts adds the accounts under `uses` to the needs of r, so that they keep their login.
@@ -77,14 +79,11 @@ func (k *kind) closeAccount(left model.Leftover) model.Spec {
 	return r.drive(r.compareClosed)
 }
 
-// compareClosed returns the change that ends the login. If the account cannot be read, it counts as open and the step does
-// not fail, because the server may have left the manifest too.
+// compareClosed returns the change that ends the login. If the account cannot be read or closed, it counts as open
+// and the step does not fail, because the server may have left the manifest too.
 func (r *resource) compareClosed(ctx context.Context, ask model.Ask) (*kit.Change, error) {
 	have, err := r.get(ctx, ask)
-	if err == nil && !have.isPresent() {
-		return &kit.Change{}, nil
-	}
-	if err == nil && r.isRespelled(have) {
+	if err == nil && (!have.isPresent() || r.isRespelled(have)) {
 		return &kit.Change{}, nil
 	}
 	if err == nil {
@@ -95,9 +94,9 @@ func (r *resource) compareClosed(ctx context.Context, ask model.Ask) (*kit.Chang
 		c, err = r.findChange(have)
 	}
 	if err != nil {
-		unread := &kit.Change{}
-		unread.Login = model.LoginState{LetsIn: !ask.Preview, Exempt: err.Error()}
-		return unread, nil //nolint:nilerr // the run reports it as unmet
+		stillOpen := &kit.Change{}
+		stillOpen.Login = model.LoginState{LetsIn: !ask.Preview, Exempt: err.Error()}
+		return stillOpen, nil //nolint:nilerr // the run reports it as unmet
 	}
 	c.Login = model.LoginState{IsClosed: c.Action == model.NoAction, LetsIn: c.Action != model.NoAction}
 	c.Reversal = r.reverse(c, have, ask)
@@ -121,7 +120,7 @@ func (r *resource) protectDeclared(have state) error {
 	return nil
 }
 
-// markClosed makes a rollback treat the account like a person's account.
+// markClosed marks s as access, so that `settle undo` reopens the account only with --only.
 func (r *resource) markClosed(s *model.Subject) { s.IsGate, s.Account = true, r.object.String() }
 
 // markRevoked records in s whether a change of a declared account ends its login, replaces its password, or

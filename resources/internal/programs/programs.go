@@ -204,6 +204,9 @@ func (r *resource) claim(b *model.Body) {
 	} else {
 		b.Owns(property, r.object, model.Whole)
 	}
+	if r.Access.Revoke != "" {
+		b.Owns(property, r.grantsObject(), model.Whole)
+	}
 	for _, name := range r.Owns {
 		b.Owns(property, model.PathObject(name), model.PartContent)
 		if !r.Absent {

@@ -28,7 +28,7 @@ type record struct {
 }
 
 // prove returns the object's ownership record as JSON. It omits secrets, and for a `sensitive` resource all properties
-// except the identity, `backup`, and those that make the object access.
+// except the identity, `backup`, and the properties that decidesAccess names.
 func (r *resource) prove() string {
 	values := slices.DeleteFunc(slices.Clone(r.Values), func(e value.Entry) bool {
 		return findProperty(r.Properties, e.Key).Secret || r.isPrivate(e) && !r.decidesAccess(e.Key) || r.hasSecret(e.Value)
@@ -95,6 +95,9 @@ func (k *kind) remove(left model.Leftover) model.Spec {
 	r := &resource{
 		kind: k, object: left.Object, sensitive: stored.Sensitive,
 		Instance: program.Instance{Name: stored.Name, Absent: true, Values: values, RunAs: stored.RunAs, Owns: stored.Owns, Inherited: stored.Inherited},
+	}
+	if left.Kind == model.ObjectGrants {
+		return r.revokeGrants()
 	}
 	r.keys.formerID = left.ID
 	if k.Defaults != nil && k.Prune && !left.Found {

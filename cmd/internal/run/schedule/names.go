@@ -27,6 +27,8 @@ func removalSuffix(l *prune.Leftover) string {
 		return "keys"
 	case l.Kind == model.ObjectPassword:
 		return "password"
+	case l.Kind == model.ObjectGrants:
+		return "grants"
 	case l.Kind == model.ObjectMembership:
 		_, group, _ := strings.Cut(l.Name, " ")
 		return group

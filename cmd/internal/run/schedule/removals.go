@@ -110,7 +110,11 @@ func (s *Schedule) addLeftover(l *prune.Leftover, taken map[string]bool) {
 	}
 	r := &Removal{Orphan: l, Twin: s.findTwin(l)}
 	s.removalOf[l] = r
-	ref := takeName(l.ID, removalSuffix(l), taken)
+	id := l.ID
+	if l.Kind == model.ObjectGrants { // the bare id stays free for the removal of the object itself
+		id += " (" + removalSuffix(l) + ")"
+	}
+	ref := takeName(id, removalSuffix(l), taken)
 	s.addNode(KindRemoval, r, model.Resource{Ref: ref, Tries: 1, Spec: l.Spec})
 }
 

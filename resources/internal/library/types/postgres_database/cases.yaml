@@ -102,6 +102,38 @@
       verify: su postgres -c 'psql -XlAt' >list; grep ^stays list && ! grep ^db= list
   kept: [postgres_database#stays]
 
+- name: grants end with their database's declaration
+  offline: true
+  packages: postgresql
+  shares: postgresql
+  files:
+    sql: cd /; setpriv --reuid postgres --regid postgres --clear-groups psql -XAt crm -c "$1"
+  by_hand: |
+    systemctl start postgresql
+    su postgres -c 'createuser clerk && createuser guest && createdb crm'
+    sh sql 'CREATE SCHEMA shop CREATE TABLE orders (n int); GRANT USAGE ON SCHEMA shop TO clerk, guest; GRANT CREATE ON DATABASE crm TO guest
+      ; GRANT SELECT ON shop.orders TO clerk, guest; GRANT INSERT (n) ON shop.orders TO clerk'
+  resources: |
+    - postgres_database:
+        - crm: {grants: [create to guest, "select on all tables in schema shop to clerk, guest"], sensitive: true}
+  then:
+    # Another spelling of the database revokes nothing.
+    - do: |
+        sed -i 's/sensitive:/port: 5432, &/' settle.yaml; settle apply
+        sh sql 'SET ROLE guest; SELECT FROM shop.orders'
+      stable: true
+    # While the server is down, the grants are unmet. The usage of the schema goes too, unless a right that was given by hand needs it.
+    - resources: "- file: [other: {path: other, content: x}]"
+      do: |
+        systemctl stop 'postgresql*'; settle apply >out && exit 1
+        grep 'unmet/postgres_database#crm .*still gives access' out
+        systemctl start postgresql; until sh sql SELECT; do sleep 0.2; done
+        settle apply | grep 'postgres_database#crm (grants) *removed'
+        sh sql 'SET ROLE clerk; INSERT INTO shop.orders VALUES (1)'
+        sh sql "SELECT has_table_privilege('clerk', 'shop.orders', 'select')" | grep -x f
+        sh sql 'DROP ROLE guest; DROP OWNED BY clerk'
+      stable: true
+
 - name: a database that was made by hand
   offline: true
   packages: postgresql

@@ -1,7 +1,8 @@
 -- The end of a refusal that a due role does not end.
 \set final '\n@waits=edit of the manifest'
 
-SELECT coalesce((SELECT format(E'ensure=present\nowner=%s\n@same=encoding\n@same=locale', pg_get_userbyid(datdba))
+SELECT coalesce((SELECT format(E'ensure=present\nowner=%s\n@same=encoding\n@same=locale\n@object=%s port=%s',
+    pg_get_userbyid(datdba), datname, current_setting('port'))
   FROM pg_database WHERE datname = :'name'), 'ensure=absent');
 SELECT :'ensure' = 'absent' AS is_absent, :'grants' <> '' AS has_grants \gset
 

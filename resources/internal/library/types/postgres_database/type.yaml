@@ -31,7 +31,7 @@ vars:
       "select on all tables in schema public to report", "usage on all sequences in schema public to app", "usage on sequence public.visits_id_seq to app", or
       "select, insert on table public.visits to report". A right on tables or sequences includes usage of their schema, and "all tables"
       includes those that are created later. Since PostgreSQL 15, only the owner creates tables without a right on the schema.
-      A deleted item is revoked. Other grants stay
+      An item is revoked when you delete it, or the whole resource. Other grants stay
   reassign_from:
     type: list
     adds: true
@@ -41,7 +41,7 @@ vars:
   backup:
     type: bool
     compare: false
-    description: false drops the database without a dump in the backup of the run. By default, the database stays if the dump fails
+    description: whether to dump the database into the backup of the run before it is dropped (default true). If the dump fails, the database stays
 check:
   - that: len(var.name) <= 63
     message: PostgreSQL would cut a name that is longer than 63 bytes
@@ -69,4 +69,4 @@ list: true
 files: [../shared/postgres.sh, ../shared/listing.sh, ../shared/postgres-list.sh]
 run_as: postgres
 identity: [name, port]
-x-settle-access: {uses: {owner: postgres_role}} # internal to settle
+x-settle-access: {uses: {owner: postgres_role}, revoke: grants} # internal to settle
