@@ -13,8 +13,9 @@ import (
 )
 
 // A foreign file is a regular file or a symlink that settle has not downloaded or unpacked. It goes to the backup before the
-// archive replaces or removes it. The last state has a stamp for each unpacked file, which is a short digest of its
-// name, size and modification time. So recognizing an unpacked file does not need its content.
+// archive replaces or removes it. A symlink is backed up only with `purge`. The last state has a stamp for each unpacked
+// file, which is a short digest of its name, size and modification time. So recognizing an unpacked file does not need
+// its content.
 
 const stampLen = 8
 
@@ -63,8 +64,8 @@ func (t *attempt) refuseUnsavedPurge(purged []string) error {
 	for _, name := range purged {
 		path := filepath.Join(t.view.into, name)
 		if info, err := os.Lstat(path); err == nil && hasData(info) {
-			const advice = "backup: false goes on without a copy"
-			return fmt.Errorf("purge %s: there is no state directory to keep it in; %s", path, advice)
+			return fmt.Errorf("purge would remove %s, and there is no state directory for a backup: "+
+				"set backup: false to remove it without a backup", path)
 		}
 	}
 	return nil

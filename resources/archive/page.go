@@ -15,7 +15,7 @@ import (
 const pageHeadSize = 512
 
 var (
-	pageStart = model.Pattern(`(?i)^\x{feff}?\s*<(!doctype\s+html|html)[\s>]`)
+	pageStart = model.Pattern(`(?i)^\x{feff}?\s*((<\?xml[^>]*>|<!--(?s:.*?)-->)\s*)*<(!doctype\s+html|html)[\s>]`)
 	pageName  = model.Pattern(`(?i)\.html?$`)
 
 	errPage = errors.New("the server sent a web page, such as its sign-in page; " +
@@ -30,7 +30,7 @@ func (a *archive) refusesPage() bool {
 	return !pageName().MatchString(a.path) && !pageName().MatchString(a.request.Address())
 }
 
-// hasKeptPage reports whether the file at path is a refused web page, which an earlier release may have downloaded.
+// hasKeptPage reports whether the file at path begins like a web page, and must therefore be downloaded again.
 func (a *archive) hasKeptPage() bool {
 	if !a.refusesPage() {
 		return false

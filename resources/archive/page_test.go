@@ -21,6 +21,7 @@ func TestWebPageIsNoDownload(t *testing.T) {
 	}{
 		{name: "a doctype", url: "app.tgz", path: "app.tgz", content: signInPage, isRefused: true},
 		{name: "a byte order mark", url: "app", path: "app", content: "\ufeff\r\n<HTML lang=en>", isRefused: true},
+		{name: "a comment", url: "app", path: "app", content: "<?xml?>\n<!-- a\nb -->" + signInPage, isRefused: true},
 		{name: "another tag", url: "app", path: "app", content: "<htmlish>"},
 		{name: "a script that prints a page", url: "app", path: "app", content: "#!/bin/sh\necho '<html>'"},
 		{name: "the url names a page", url: "manual.HTM?v=1", path: "manual", content: signInPage},

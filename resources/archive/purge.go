@@ -74,7 +74,7 @@ func (t *attempt) findPurged(names []string) []string {
 	if !t.purge || t.view.tree.Kind != disk.Directory {
 		return nil
 	}
-	paths, _ := t.listTree(&t.view) // an error only makes the report incomplete
+	paths, _ := t.listTree(&t.view) // backUpTree returns the error, if there is a backup
 	return sortByLoss(subtract(paths, names), &t.view)
 }
 

@@ -59,7 +59,7 @@ git add -A; ` + commitAll
 // TestTasksLoseNothing mixes settle task and settle apply with edits, failures and kills. A refresh or a cleanup must be
 // done or owed after each call. A release that breaks a working site must be rolled back by the next run that checks it, and
 // must not be deployed again. The calls include steps, concurrent commands, nested calls and calls that wait for the lock.
-// A nested call must never deploy, and a task that succeeds must have reloaded what it has deployed.
+// A nested call must never deploy, and a single call that succeeds must have reloaded what it has deployed.
 func TestTasksLoseNothing(t *testing.T) {
 	if _, err := exec.LookPath("git"); err != nil {
 		t.Skip(err)
@@ -102,10 +102,10 @@ const (
 	oneCall = `cp ../live ../before; code=0; settle $call >../out 2>&1 || code=$?; cat ../out
 		case $code in 0) cmp -s ../before ../live || cmp ../live ../served ;; 1 | 137) ;; *) exit 1 ;; esac`
 	twoCalls = `rm -f ../entered ../ended; : >../out
-		settle task gate $first >../first 2>&1 & first=$!
-		until test -e ../entered || ! kill -0 $first; do sleep 0.02; done
+		settle task gate $first >../first 2>&1 & pid=$!
+		until test -e ../entered || ! kill -0 $pid; do sleep 0.02; done
 		code=0; settle $call >../out 2>&1 || code=$?; touch ../ended
-		earlier=0; wait $first || earlier=$?; cat ../first ../out
+		earlier=0; wait $pid || earlier=$?; cat ../first ../out
 		for code in $earlier $code; do case $code in 0 | 1 | 137) ;; *) exit 1 ;; esac; done`
 )
 

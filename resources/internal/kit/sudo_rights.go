@@ -22,16 +22,14 @@ var sudoRule = model.Pattern(`^([^=]*= *(?:\([^)]*\) *)?(?:[A-Z_]+: *)*)(.*) \d+
 // present to next. It compares text, so a rule that is only spelled differently counts too.
 func listWidenedSudoRules(present, next []model.Grant) (names []string) {
 	before, after := listSudoRights(present), listSudoRights(next)
+	scopes := map[string]bool{}
 	for right := range after {
+		scopes[right.scope] = true
 		all := right
 		all.item = "ALL"
 		if !right.isDenial() && !right.isIn(before) && !all.isIn(before) {
 			names = append(names, right.name)
 		}
-	}
-	scopes := map[string]bool{}
-	for right := range after {
-		scopes[right.scope] = true
 	}
 	for right := range before {
 		if right.isDenial() && scopes[right.scope] && !after[right] {

@@ -98,17 +98,17 @@ func TestBackupPrecedesDestruction(t *testing.T) {
 		{
 			name:     "the dump fails",
 			declared: "backup: true", get: dumps, verb: "say rows; exit 1",
-			want: "error: it stays as it is | calls: [get;dump]",
+			want: "error: it stays, because | calls: [get;dump]",
 		},
 		{
 			name:     "the dump is empty",
 			declared: "backup: true", get: dumps,
-			want: "error: it stays as it is | printed nothing | calls: [get;dump]",
+			want: "error: it stays, because | printed nothing | calls: [get;dump]",
 		},
 		{
 			name:     "no place for the dump",
 			declared: "backup: true", get: dumps, noState: true,
-			want: "error: backup: there is no state directory",
+			want: "error: there is no state directory",
 		},
 	})
 }

@@ -44,7 +44,7 @@ func (r *resource) planDump(c *change, have state, ask model.Ask) error {
 		return r.fault(verbGet, errors.New("@dump needs the command that loads the dump, and the boolean property backup in type.yaml"))
 	case toText(wanted) == "false":
 	case r.env.BackupDir == "":
-		return errors.New("backup: there is no state directory to keep the dump in; backup: false goes on without a dump")
+		return errors.New("there is no state directory for the dump: set backup: false to drop it without a dump")
 	default:
 		c.loader, note = loader, "settle first dumps its data into the backup of the run"
 	}
@@ -67,7 +67,7 @@ func (r *resource) backUp(ctx context.Context, stage model.Stage, effect *model.
 	name, size, err := r.saveDump(ctx, stage, effect)
 	if err != nil {
 		effect.Again = true
-		return fmt.Errorf("it stays as it is, because its backup has failed: %w; backup: false goes on without a dump", err)
+		return fmt.Errorf("it stays, because its backup has failed: %w; set backup: false to drop it without a dump", err)
 	}
 	lead := ": "
 	if !r.sensitive { // omit a redacted command: a shell would expand its asterisks

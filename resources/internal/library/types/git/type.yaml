@@ -2,7 +2,7 @@ description: |
   a checkout of a git repository at a tag, a branch or a commit
 
   The plan shows both commits. Files that git does not track stay, unless force lets a commit overwrite them. A tag that the remote
-  moves is not noticed while it is checked out. While the commit is right, local changes are kept, and are unmet.
+  moves is not noticed while it is checked out. If the commit is right, local changes are kept, and the resource is unmet.
 example: |
   - /srv/shop: {url: "https://git.example.org/shop.git", ref: v1.4.0, user: shop}
 vars:

@@ -16,7 +16,7 @@ vars:
   backup:
     type: bool
     compare: false
-    description: false drops the database without a dump in the backup of the run. By default, the database stays if the dump fails
+    description: whether to dump the database into the backup of the run before it is dropped (default true). If the dump fails, the database stays
 after: [package#mariadb-server, package#default-mysql-server, package#mysql-server, service#mariadb, service#mysql, service#mysqld]
 program: database.sh
 get_many: true

@@ -1,6 +1,6 @@
 # settle locks an account that has left the manifest, by passing closed=true, and unlocks it when it is declared again.
 # A lock that somebody has set by hand has to stay, also if the state is lost. So settle marks its own lock on the server:
-# it adds mark to the lifetime of the password, which is -1 for the server's default, 0 for never, or a number of days.
+# it adds $mark to password_lifetime, which is -1 for the server's default, 0 for never, or a number of days.
 # shellcheck shell=sh disable=SC2154 # user.sh and settle set them
 mark=50001
 

@@ -16,8 +16,8 @@ SELECT :'ensure' = 'absent' AS is_absent, :has_password AND count(*) > 0 AS comp
     OR EXISTS (SELECT FROM pg_db_role_setting WHERE setrole = r.oid));
   -- DROP OWNED would also drop the role's tables, so it is advised only if the role owns nothing.
   SELECT format(CASE WHEN bool_or(deptype = 'o' AND classid <> 'pg_default_acl'::regclass)
-    THEN '@refuse=it still owns objects in %s: give them another owner, as with owner and reassign_from of postgres_database'
-    ELSE '@refuse=it still has grants in %s: delete them from the manifest, and run there in psql: DROP OWNED BY %I' END,
+    THEN '@refuse=it still owns objects in %s: reassign them, for example with owner and reassign_from of postgres_database'
+    ELSE '@refuse=it still has grants in %s: delete them from the manifest, and run this in each of those databases: DROP OWNED BY %I' END,
     string_agg(DISTINCT coalesce(d.datname, 'the server'), ', '), :'name')
   FROM pg_shdepend s JOIN pg_authid r ON r.oid = s.refobjid AND r.rolname = :'name'
     LEFT JOIN pg_database d ON d.oid IN (s.dbid, s.objid) HAVING count(*) > 0;

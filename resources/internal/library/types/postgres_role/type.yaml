@@ -23,7 +23,7 @@ vars:
     type: list
     adds: true
     pattern: '^.+$'
-    description: roles that it is a member of. A deleted item is revoked. Other memberships stay
+    description: roles that it is a member of. An item that you delete from the list is revoked. Other memberships stay
   port: {type: int, description: the port of the server on a machine that has several}
 check:
   - that: len(var.name) <= 63

@@ -8,7 +8,7 @@ example: |
 vars:
   removals: {default: false, compare: false, description: "whether an upgrade may remove other packages, as apt-get dist-upgrade does. Otherwise it is kept back. The removal of a declared package is refused. dnf always removes its oldest kernel"}
   autoremove: {default: false, compare: false, description: "whether to remove the dependencies that no package needs any more. Those of a package that the same run removes go in the next run"}
-  update: {default: 12h, pattern: '^(never|[1-9][0-9]{0,3}[mhd])$', compare: false, description: "how old the index may be, such as 30m, 12h or 7d, or never. It is also updated after a change of the sources. A failed update is reported and ignored; if the age of the index is not known, a note says so. Once the index, or the first failure, is twice as old, the resource is unmet"}
+  update: {default: 12h, pattern: '^(never|[1-9][0-9]{0,3}[mhd])$', compare: false, description: "how old the index may be, such as 30m, 12h or 7d, or never. It is also updated after a change of the sources. A failed update is reported and ignored; if the age of the index is not known, a note says so. Once the last successful update (or, if there is none, the first failure) is twice as old as this limit, the resource is unmet"}
   provider: {enum: [apt, dnf], default: '${host.family == "debian" ? "apt" : "dnf"}', compare: false, description: the package manager}
   ensure: {enum: [present]}
 check:
