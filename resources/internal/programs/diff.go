@@ -39,5 +39,5 @@ func (r *resource) showDiff(c *change, lines []string) {
 // property counts too, because its value may just have been deleted.
 func (r *resource) mayHoldSecret() bool {
 	isSecret := func(p program.Property) bool { return p.Secret }
-	return slices.ContainsFunc(r.Properties, isSecret) || r.listSecrets() != "" || len(r.onceSecret) > 0
+	return slices.ContainsFunc(r.Properties, isSecret) || len(r.listSecrets()) > 0 || len(r.onceSecret) > 0
 }

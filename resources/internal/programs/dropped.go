@@ -1,7 +1,6 @@
 package programs
 
 import (
-	"net/url"
 	"slices"
 	"strings"
 
@@ -14,28 +13,25 @@ import (
 //
 // The same applies to the other properties of an account, such as a password. LastState stores only that they were set.
 
-// stateItem begins a word of LastState that has the form @item=PROPERTY=TEXT, with TEXT escaped as in a URL.
-const stateItem = "@item="
-
 // itemSet is stored instead of the value of an account's property.
 const itemSet = "set"
 
 // listItems returns a word of LastState for each declared item of the lists with `adds: true`, and for each property
 // that is set on an account. It omits secrets.
-func (r *resource) listItems() (words []string) {
+func (r *resource) listItems() (words lastState) {
 	if r.Absent {
 		return nil
 	}
 	for _, p := range r.Properties {
 		declared, isDeclared := r.Values.At(p.Name)
 		if r.isAccountProperty(p) && !slices.Contains([]string{"", "false", "[]"}, toText(declared)) {
-			words = append(words, formatItem(p.Name, itemSet))
+			words = words.withItem(p.Name, itemSet)
 		}
 		if !p.Adds || p.Secret || !isDeclared {
 			continue
 		}
 		for _, item := range slices.DeleteFunc(toItems(declared, p), r.isSecretItem) {
-			words = append(words, formatItem(p.Name, item))
+			words = words.withItem(p.Name, item)
 		}
 	}
 	return words
@@ -50,7 +46,7 @@ func (r *resource) isAccountProperty(p program.Property) bool {
 // with `@differs`.
 func (r *resource) listLingering(have state) (names []string) {
 	for _, name := range have[saysDiffers] {
-		if p := findProperty(r.Properties, name); r.isAccountProperty(p) && r.listDropped(p) != nil {
+		if p := findProperty(r.Properties, name); r.isAccountProperty(p) && len(r.listDropped(p)) > 0 {
 			names = append(names, name)
 		}
 	}
@@ -67,25 +63,16 @@ func (r *resource) listUnmet(have state) []string {
 	return unmet
 }
 
-// isSecretItem reports whether LastState must omit an item. Apart from URLs, the lists of library types contain only names
-// and rights, so `sensitive` does not keep a deleted right in force.
+// isSecretItem reports whether LastState must omit an item. For a library type, `sensitive` omits only URLs: its other
+// items are names and rights, which must be stored so that a deleted right is revoked.
 func (r *resource) isSecretItem(item string) bool {
 	mayBeSecret := r.Dir != "" || strings.Contains(item, "://")
 	return r.isRedacted(item) || r.sensitive && mayBeSecret
 }
 
-func formatItem(property, item string) string {
-	return stateItem + property + "=" + url.QueryEscape(item)
-}
-
-// listStoredItems returns the words of lastState that listItems has written.
-func listStoredItems(lastState string) []string {
-	return slices.DeleteFunc(strings.Fields(lastState), func(word string) bool { return !strings.HasPrefix(word, stateItem) })
-}
-
-// tellDropped returns SETTLE_DROPPED_<property> for each list that has lost items since the last apply, and for each
-// deleted property of an account.
-func (r *resource) tellDropped() (env []string) {
+// listDroppedVariables returns SETTLE_DROPPED_<property> for each list that has lost items since the last apply, and
+// for each deleted property of an account.
+func (r *resource) listDroppedVariables() (env []string) {
 	if len(r.storedItems) == 0 || r.Absent {
 		return nil
 	}
@@ -97,7 +84,7 @@ func (r *resource) tellDropped() (env []string) {
 	return env
 }
 
-func (r *resource) listDropped(p program.Property) (dropped []string) {
+func (r *resource) listDropped(p program.Property) []string {
 	declared, _ := r.Values.At(p.Name)
 	if declared != nil && r.isAccountProperty(p) {
 		return nil
@@ -106,15 +93,5 @@ func (r *resource) listDropped(p program.Property) (dropped []string) {
 	for _, item := range toItems(declared, p) {
 		isDeclared[item] = true
 	}
-	for _, word := range r.storedItems {
-		escaped, isOfProperty := strings.CutPrefix(word, formatItem(p.Name, ""))
-		item, _ := url.QueryUnescape(escaped) // formatItem escaped it
-		if isOfProperty && !isDeclared[item] {
-			dropped = append(dropped, item)
-		}
-	}
-	return dropped
+	return slices.DeleteFunc(r.storedItems.itemsOf(p.Name), func(item string) bool { return isDeclared[item] })
 }
-
-// joinWords returns a LastState with the words of all lists, each once.
-func joinWords(lists ...[]string) string { return strings.Join(toSet(slices.Concat(lists...)), " ") }

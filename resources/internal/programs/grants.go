@@ -37,7 +37,7 @@ func (r *resource) traceGrants() []model.Trace {
 // identity, and with each grant as a deleted item.
 func (r *resource) revokeGrants() model.Spec {
 	for _, item := range r.listGrants() {
-		r.storedItems = append(r.storedItems, formatItem(r.Access.Revoke, item))
+		r.storedItems = r.storedItems.withItem(r.Access.Revoke, item)
 	}
 	r.Absent = false
 	r.Values = slices.DeleteFunc(r.Values, func(e value.Entry) bool { return !slices.Contains(r.Identity, e.Key) })

@@ -142,7 +142,7 @@ func splitAnswers(output []byte, count int) ([][]byte, error) {
 
 // read returns the object's state: from `get_many` if that shows no change is needed, and otherwise from `get`.
 func (r *resource) read(ctx context.Context, ask model.Ask) (state, error) {
-	if r.tellDropped() != nil { // `get_many` does not get these variables
+	if r.listDroppedVariables() != nil { // `get_many` does not get these variables
 		return r.get(ctx, ask)
 	}
 	var text []byte

@@ -132,16 +132,16 @@ type resource struct {
 	id        string // "" for an object that is no longer declared
 	selfDirs  model.SelfDirs
 
-	failed     bool     // an attempt in this run started a change and failed
-	wasSet     bool     // `set` or `remove` was called
-	objects    []string // the `@object` lines from `get`
-	hasFound   bool     // `get` printed `@found`
-	foreign    []string // `@object` names that existed before settle created the rest
-	spared     []string // `@object` names that pruning keeps: foreign or still declared
-	isOfUndo   bool     // decoded from an undo record
-	onceSecret []string // properties that contained a secret after the last run
+	failed   bool     // an attempt in this run started a change and failed
+	wasSet   bool     // `set` or `remove` was called
+	objects  []string // the `@object` lines from `get`
+	hasFound bool     // `get` printed `@found`
+	foreign  []string // `@object` names that existed before settle created the rest
+	spared   []string // `@object` names that pruning keeps: foreign or still declared
+	isOfUndo bool     // decoded from an undo record
 
-	storedItems []string // the items of lists in the last apply; see listItems
+	onceSecret  lastState // properties that contained a secret after the last run
+	storedItems lastState // the items of lists in the last apply; see listItems
 
 	keys keyState
 

@@ -11,41 +11,29 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Markers that LastState contains besides property names. stateCalm replaces the last alert or item, because an empty
-// LastState would leave the previous value in place.
-const (
-	stateAlerted = "@alerted"
-	stateCalm    = "@calm"
-)
-
-// listOnceSecret returns the property names that listSecrets stored in lastState.
-func listOnceSecret(lastState string) []string {
-	return slices.DeleteFunc(strings.Fields(lastState), func(word string) bool { return strings.HasPrefix(word, "@") })
-}
-
 // addReadings adds the `@metric` values to c, and the `@alert` lines unless the previous apply also had an alert.
 func (r *resource) addReadings(c *change, have state, ask model.Ask) {
 	if !r.sensitive {
 		c.Gauges, _ = parseGauges(have[saysMetric]) // parseState validated them
 	}
 	alerts := r.addNotes(nil, nil, have[saysAlert]...)
-	wasAlerted := slices.Contains(strings.Fields(ask.LastState), stateAlerted)
+	wasAlerted := parseLastState(ask.LastState).isAlerted()
 	if !wasAlerted && !ask.Preview {
 		c.Alerts = alerts
 	}
-	secrets := c.LastState
-	if c.Action == model.NoAction { // an unchanged object still has its previous secrets
-		secrets = cmp.Or(secrets, strings.Join(r.onceSecret, " "))
+	secrets := parseLastState(c.LastState)
+	if c.Action == model.NoAction && len(secrets) == 0 { // an unchanged object still has its previous secrets
+		secrets = r.onceSecret
 	}
 	markers := r.listItems()
 	for _, name := range r.listLingering(have) {
-		markers = append(markers, formatItem(name, itemSet))
+		markers = markers.withItem(name, itemSet)
 	}
 	if len(alerts) > 0 {
 		markers = append(markers, stateAlerted)
 	}
 	if len(markers) > 0 || wasAlerted || len(r.storedItems) > 0 {
-		c.LastState = cmp.Or(strings.Join(append(strings.Fields(secrets), markers...), " "), stateCalm)
+		c.LastState = cmp.Or(slices.Concat(secrets, markers).String(), stateCalm)
 	}
 }
 

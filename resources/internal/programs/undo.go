@@ -218,7 +218,8 @@ func (r *resource) compareFormer(ctx context.Context, ask model.Ask) (*kit.Chang
 	if len(have[saysRefuse]) > 0 {
 		return &kit.Change{Decision: model.Decision{Keep: r.join(have[saysRefuse])}}, nil
 	}
-	r.onceSecret = toSet(append(listOnceSecret(ask.LastState), r.onceSecret...))
+	last := parseLastState(ask.LastState)
+	r.onceSecret = r.onceSecret.merge(last.secrets())
 	c, err := r.findChange(have)
 	if err != nil {
 		return nil, err
@@ -230,7 +231,7 @@ func (r *resource) compareFormer(ctx context.Context, ask model.Ask) (*kit.Chang
 	if c.lost != "" {
 		return &kit.Change{Decision: model.Decision{Keep: "its return " + c.lost}}, nil
 	}
-	c.LastState, c.Traces = joinWords(r.onceSecret, listStoredItems(ask.LastState), r.listItems()), nil
+	c.LastState, c.Traces = r.onceSecret.merge(last.items(), r.listItems()).String(), nil
 	return &c.Change, nil
 }
 
