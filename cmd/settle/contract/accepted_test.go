@@ -15,6 +15,7 @@ var acceptedKinds = []acceptedKind{
 	{"a command fails if a guard skips it after a failed attempt", reportsInTree("and a guard now skips it")},
 	{"settle undo needs --run after a rollback or a held run", reportsInTree("is already rolled back or was held")},
 	{"settle undo needs --only to restore access", reportsInTree("changes of access are rolled back only with --only")},
+	{"access that the release has applied is unmet once it leaves the manifest", reportsInTree("only if 0.12 or later")},
 	{"after a failed check, an edit of another file of a reload retries a held file", retriesNeighbour},
 }
 
