@@ -13,9 +13,9 @@ import (
 )
 
 // A foreign file is a regular file or a symlink that settle has not downloaded or unpacked. It goes to the backup before the
-// archive replaces or removes it. A symlink is backed up only with `purge`. The last state has a stamp for each unpacked
-// file, which is a short digest of its name, size and modification time. So recognizing an unpacked file does not need
-// its content.
+// archive replaces or removes it. A symlink is backed up only with `purge`. The last state has a stamp for each
+// unpacked file, which is a short digest of its name, size and modification time. So recognizing an unpacked file does
+// not need its content.
 
 const stampLen = 8
 
