@@ -120,7 +120,8 @@
         cp settle.yaml saved; sed -i 's/{data: {}}/{data: {labels: {a: b}}}/; s/interval: 2s/interval: 1s/' settle.yaml
         settle apply >output 2>&1 && exit 1; grep 'unmet/compose#shop .*the volume shop_data differs' output
         docker exec shop-db-1 sh -c 'test -e /data/row'
-        cp saved settle.yaml; sed -i '/sensitive:/d; s/network_mode: none/mem_limit: "${var.key}"/; $a vars: {key: {secret: true}}' settle.yaml
+        cp saved settle.yaml; settle apply # the renamed project below is recognized by its unchanged services
+        sed -i '/sensitive:/d; s/network_mode: none/mem_limit: "${var.key}"/; $a vars: {key: {secret: true}}' settle.yaml
         SETTLE_VAR_key='"first\second' settle plan >plan 2>&1 || grep mem_limit plan; test "$(grep -c second plan)" = 0
         sed '/sensitive:/d; s/- shop:/- store:/' saved >settle.yaml; settle apply >output 2>&1 && exit 1
         tr -s ' \n' ' ' <output | grep 'the project shop has the data'
