@@ -58,7 +58,8 @@ var undoCases = []undoCase{
 		after: "getent shadow bea | grep -F '" + hashOne + "'; grep a@test /home/bea/.ssh/authorized_keys; test $(stat -c %U /home/bea/.ssh) = bea",
 	},
 	{
-		name: "a key pair", manifest: band + "- user: [{bea: {ssh_key_pair: ed25519}}]", shows: []string{"may trust the generated key"},
+		name: "a key pair", manifest: band + "- user: [{bea: " + strings.Replace(bea, "{", "{ssh_key_pair: ed25519, ", 1) + "}]",
+		shows: []string{"may trust the generated key"},
 		after: "rm /home/bea/.ssh/id_ed25519", code: 1,
 	},
 	{
@@ -66,7 +67,7 @@ var undoCases = []undoCase{
 		prefix: "SUDO_USER=cal", shows: []string{"!could lose access"},
 	},
 	{
-		name: "the caller's only way in", manifest: band + "- user: [{bea: {}}, {cal: {groups: [sudo], password: '" + hashTwo + "', ssh_keys: ['" + keyB + "']}}]",
+		name: "the caller's only way in", manifest: band + "- user: [{bea: " + bea + "}, {cal: {groups: [sudo], password: '" + hashTwo + "', ssh_keys: ['" + keyB + "']}}]",
 		prefix: "SUDO_USER=cal", shows: []string{"cal runs settle, and could lose access"}, after: "id cal | grep sudo; grep b@test /home/cal/.ssh/authorized_keys",
 		code: 1,
 	},
@@ -82,9 +83,14 @@ var undoCases = []undoCase{
 		manifest: band + "- user: [{bea: {groups: [staff], only_groups: true}}]\n- file: [{/etc/ssh/sshd_config.d/band.conf: {content: AllowGroups staff}}]",
 	},
 	{
-		name: "a new home in use", manifest: band + "- user: [{bea: {home: /srv/bea, ssh_keys: ['" + keyA + "']}}]",
+		name: "a new home in use", manifest: band + "- user: [{bea: {home: /srv/bea, groups: [band], ssh_keys: ['" + keyA + "']}}]",
 		between: "systemd-run --unit bea --uid bea -p Type=exec sleep 1000", shows: []string{"bea still runs"},
 		after: "grep a@test ~bea/.ssh/authorized_keys; systemctl stop bea; /share/settle undo --yes --force" + inUndo + "; test ~bea = /home/bea; test ! -e /srv/bea/.ssh",
+	},
+	{
+		name: "the key of a restored user ends with its declaration", manifest: band,
+		after: "grep a@test ~bea/.ssh/authorized_keys; echo '- user: [{bea: {}}]' >>/share/undo.yaml\n" +
+			"/share/settle apply --again" + inUndo + "; test ! -s ~bea/.ssh/authorized_keys",
 	},
 	{
 		name: "a uid that is taken", manifest: band, between: "useradd -u 4700 -g users next", shows: []string{"its uid 4700 now belongs to the user next"},

@@ -10,6 +10,18 @@ import (
 
 // The journal's ownership records (model.Creation) are rolled back with their objects, so that later pruning is correct.
 
+// listLostAccess returns the memberships, keys and password that go with the user whom a change removes. They have no
+// step of their own. Without their records, they would not end with their declaration after a rollback.
+func (c *Recorder) listLostAccess(checked *model.Result) (objects []model.Object) {
+	if checked.Action != model.ActionRemove || checked.Reversal == nil {
+		return nil
+	}
+	for _, s := range checked.Reversal.Subjects {
+		objects = append(objects, c.access[s.Object]...)
+	}
+	return objects
+}
+
 // restoreCreations returns the journal records that reset the ownership records of the restored objects to their state
 // before the run.
 func (a *attempt) restoreCreations() (records []model.Record) {
