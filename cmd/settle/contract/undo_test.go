@@ -180,12 +180,13 @@ func (h *history) chooseResources() []declaration {
 }
 
 // machineSetup makes an account and a running unit that no manifest has created.
-// The account old has no login, because settle undo restores a person's access only with --only.
-const machineSetup = `id old || useradd -rF -G users -c Old -p '!secret-hash' -e 2999-01-01 old
+const machineSetup = `id old || useradd -G users -c Old -p secret-hash -e 2999-01-01 old
 printf '[Unit]\nDefaultDependencies=no\n[Service]\nExecStart=/bin/sleep 1000\n[Install]\nWantedBy=multi-user.target\n' >/etc/systemd/system/old.service
 systemctl enable --now old`
 
-const showMachine = `cat /etc/passwd /etc/shadow /etc/group /etc/subuid | sort; grep -r "" /etc/systemd/system/*.service
+const showMachine = `cat /etc/passwd /etc/shadow /etc/subuid | sort
+awk -F: '{ print $1, $3; for (n = split($4, members, ","); n; n--) print $1, members[n] }' /etc/group | sort
+grep -r "" /etc/systemd/system/*.service
 for u in old one two; do systemctl show -p Id,ActiveState,UnitFileState $u; done
 for u in one two; do tr '\0' ' ' </proc/$(systemctl show -P MainPID $u)/cmdline || true; done`
 
@@ -219,7 +220,7 @@ func (h *history) findNextUndo() string {
 	return ""
 }
 
-// runUndo returns nil when no run is left. No step may fail.
+// runUndo returns nil when no run is left. No step may fail. It also restores the access that needs --only.
 func (h *history) runUndo(flags string) *model.UndoReport {
 	out, _ := h.run("settle undo -o json " + flags + " >undo.json")
 	var report model.Report
@@ -227,7 +228,7 @@ func (h *history) runUndo(flags string) *model.UndoReport {
 	if err == nil {
 		err = json.Unmarshal(text, &report)
 	}
-	if _, earlier, followsHeldRun := strings.Cut(report.Error, "give --run "); followsHeldRun {
+	if _, earlier, followsHeldRun := strings.Cut(report.Error, "give --run "); followsHeldRun && report.Undo == nil {
 		return h.runUndo(flags + " --run " + earlier)
 	}
 	if err != nil || report.Undo == nil && !strings.Contains(out+string(text), "no run is left") {
@@ -241,7 +242,27 @@ func (h *history) runUndo(flags string) *model.UndoReport {
 			h.t.Errorf("settle undo %s fails for %s: %s\n%s", flags, r.ID, r.Reason, &h.Output)
 		}
 	}
+	if strings.HasPrefix(flags, "--yes") && report.Undo != nil {
+		h.restoreAccess(&report)
+	}
 	return report.Undo
+}
+
+// restoreAccess rolls back the changes that the undo in report has kept for --only.
+func (h *history) restoreAccess(report *model.Report) {
+	only := ""
+	for _, s := range report.Undo.Stayed {
+		if s.NeedsOnly {
+			only += " --only '" + s.ID + "'"
+		}
+	}
+	if only == "" {
+		return
+	}
+	if h.findNextUndo() != report.Undo.Run { // an undo has finished with the run
+		only += " --force"
+	}
+	h.runUndo("--yes --run " + report.Undo.Run + only)
 }
 
 // undoEdit undoes the runs of an edit, and returns what has stayed. An admin may have written to one of the changed files.
