@@ -53,7 +53,7 @@ func testKilledJobLosesNoRefresh(t *testing.T, p *project) {
 func testCancelledJobSavesItsState(t *testing.T, p *project) {
 	t.Helper()
 	cancelled := p.uploadWithAccident(`kill -INT $PPID; exec tail --pid $PPID -f /dev/null`)
-	cancelled.mustFail("exit status 130")
+	cancelled.mustFail("signal: interrupt") // act gives the step a terminal, on which settle dies by INT
 	// The saved state shows that the upload was interrupted, so the next job does not trust its guard.
 	r := p.apply()
 	r.mustFail("a guard now skips it")
