@@ -13,8 +13,8 @@ type privilege struct {
 	object         string // the text after "on"
 }
 
-// lacksPrivilegeOf reports whether other has a privilege that r does not declare. It compares text, so a privilege that is
-// only spelled differently counts too.
+// lacksPrivilegeOf reports whether other has a privilege that r does not declare. It compares text, so a privilege
+// that is only spelled differently counts too.
 func (r *resource) lacksPrivilegeOf(other *resource) bool {
 	declared := r.listPrivileges()
 	return slices.ContainsFunc(other.listPrivileges(), func(p privilege) bool {
@@ -50,7 +50,8 @@ func splitPrivileges(property, item string) (privileges []privilege) {
 		names += "," + grantOption
 	}
 	for name := range strings.SplitSeq(strings.ToLower(names), ",") {
-		privileges = append(privileges, privilege{property, strings.TrimSuffix(strings.TrimSpace(name), " privileges"), object})
+		name = strings.TrimSuffix(strings.TrimSpace(name), " privileges")
+		privileges = append(privileges, privilege{property, name, object})
 	}
 	return privileges
 }

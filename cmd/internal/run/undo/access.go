@@ -55,7 +55,7 @@ func (c *choice) listKeptOut(ctx context.Context) map[string]bool {
 	for _, it := range c.record.items {
 		isAccount := it.Kind == model.ObjectUser || it.Kind == model.ObjectGroup
 		if isAccount && !it.Former.IsAbsent && c.knows(it) {
-			now, _ := c.reversers[it.Reverser].Describe(ctx, it.Subject, "") // after an error, the account counts as present
+			now, _ := c.reversers[it.Reverser].Describe(ctx, it.Subject, "") // on error, it counts as present
 			names[it.Name] = names[it.Name] || now.IsAbsent
 		}
 	}
@@ -64,8 +64,8 @@ func (c *choice) listKeptOut(ctx context.Context) map[string]bool {
 
 const needsRemovedAccount = "it needs an account that stays removed"
 
-// keepForRemovedAccount keeps an object whose snapshot names an account that is not restored. Otherwise a file would go to
-// root, and the step of a cron job would fail.
+// keepForRemovedAccount keeps an object whose snapshot names an account that is not restored. Otherwise a file would
+// go to root, and the step of a cron job would fail.
 func (c *choice) keepForRemovedAccount(cand *candidate) *model.Stayed {
 	list := c.reversers[cand.item.Reverser].ListAccounts
 	if len(c.keptOut) == 0 || list == nil || cand.item.Former.IsAbsent {

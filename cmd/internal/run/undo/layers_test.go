@@ -38,8 +38,9 @@ var choicesWithAccess = []choice{
 		want:    "path#motd; path#notes stays: it needs an account that stays removed; " + accessStays,
 	},
 	{
-		name: "a file of a closed account returns", order: undo.Order{KeepsAccess: true}, want: "path#notes; " + accessStays,
+		name: "a file of a closed account returns", order: undo.Order{KeepsAccess: true},
 		changes: []change{{id: "path#notes", from: "of ben"}, {id: "user#ben", from: "1", to: "closed", isGate: true}},
+		want:    "path#notes; " + accessStays,
 	},
 	{
 		name: "after a lock-out the firewall goes back first, also a rule that is named ssh", changes: gates, order: layer(tested.LayerNetwork),

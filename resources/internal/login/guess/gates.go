@@ -74,7 +74,8 @@ func (g *gateReturn) Check(ctx context.Context, ask model.Ask) (model.Decision, 
 	return d, nil
 }
 
-// listUnrestricted returns the access that the rollback restores by removing the only AllowUsers or AllowGroups of sshd.
+// listUnrestricted returns the access that the rollback restores by removing sshd's only AllowUsers or
+// AllowGroups.
 func (g *gateReturn) listUnrestricted() (reentries []model.Reentry) {
 	dir := strings.TrimSuffix(filepath.Dir(g.ret.Name), "/sshd_config.d")
 	now, next := sshd.Read(dir+"/sshd_config", dir), sshd.Overlay(g.ret.Paths).Read(dir+"/sshd_config", dir)
