@@ -122,7 +122,7 @@
         sed -i 's/sensitive:/port: 5432, &/' settle.yaml; settle apply
         sh sql 'SET ROLE guest; SELECT FROM shop.orders'
       stable: true
-    # While the server is down, the grants are unmet. The usage of the schema goes too, unless a right that was given by hand needs it.
+    # While the server is down, the grants are unmet. A right that was given by hand stays, and so does the usage of the schema.
     - resources: "- file: [other: {path: other, content: x}]"
       do: |
         systemctl stop 'postgresql*'; settle apply >out && exit 1
@@ -131,7 +131,8 @@
         settle apply | grep 'postgres_database#crm (grants) *removed'
         sh sql 'SET ROLE clerk; INSERT INTO shop.orders VALUES (1)'
         sh sql "SELECT has_table_privilege('clerk', 'shop.orders', 'select')" | grep -x f
-        sh sql 'DROP ROLE guest; DROP OWNED BY clerk'
+        sh sql "SELECT has_database_privilege('guest', 'crm', 'create'), has_schema_privilege('guest', 'shop', 'usage')" | grep -x 'f|t'
+        sh sql 'DROP OWNED BY clerk, guest'
       stable: true
 
 - name: a database that was made by hand
