@@ -81,8 +81,10 @@
     - do: sed -i 's/noatime,size=1m,mode=0777/mode=0700/' settle.yaml
       verify: test "$(stat -c %a /srv/hand/cache)" = 700 && ! findmnt -no OPTIONS /srv/hand/cache | grep -e noatime -e size=1024k
     - {do: "mount -o remount,noexec /srv/hand/cache", shows: [it is mounted with noexec]}
-    - do: sed -i '1i tmpfs /srv/hand/cache tmpfs size=2m' /etc/fstab
-      shows: [has 2 entries for it]
+    - do: | # a second entry is unmet, and becomes a comment when the entry is rewritten
+        sed -i '1i tmpfs /srv/hand/cache tmpfs size=2m' /etc/fstab; settle apply >output && exit 1
+        grep 'unmet/mount#/srv/hand/cache .*has 2 entries for it' output; grep -x 'tmpfs /srv/hand/cache tmpfs size=2m' /etc/fstab
+        sed -i 's/mode=0700/nodev,&/' settle.yaml
       verify: "grep -x '# tmpfs /srv/hand/cache tmpfs size=2m' /etc/fstab && test $(grep -c '^tmpfs /srv/hand/cache' /etc/fstab) = 1"
     - do: |
         sed -i '/^# tmpfs/d' /etc/fstab
