@@ -64,6 +64,8 @@ func (u unlisted) mistype(t *testing.T) {
 	u.expect(t, "settle check", 1, "a unit under stop does not exist")
 	u.expect(t, `sed 's|^\( *\)verify: .*|&\n\1dumps: {mysql-blog.sql: echo other}|' /share/settle.yaml >settle.yaml
 settle apply; job-backup-main`, 1, "two dumps have the same name: mysql-blog.sql")
+	u.expect(t, `sed 's|^\( *\)verify: .*|&\n\1mysql: [blog, blog]|' /share/settle.yaml >settle.yaml
+settle apply; job-backup-main`, 0, "the backup is complete")
 	u.expect(t, "cp /share/settle.yaml .; settle apply; settle check", 0)
 
 	// An outage fails only an apply that changes the settings.
