@@ -63,6 +63,7 @@ var endedRuns = []struct{ situation, script string }{
 		NAME=people want 0 "$(person hal)"; want 0; test "$(expiry hal):$(keys hal)" = :hal`},
 	{"service accounts and root do not expire", `
 		mkdir -p /root/.ssh; touch /root/.ssh/authorized_keys; cp /root/.ssh/authorized_keys saved
+		systemctl start cron
 		job="cron: [report: {user: ship, command: 'true', schedule: '@daily'}]"
 		want 0 'user: [batch: {}, www-data: {groups: [adm]}]' "$(person ship)" "user: [root: {ssh_keys: ['$(key a)']}]" "$job"
 		want 1 "$job"; grep unmet/user#root out; test "$(grep unmet/ out | grep -vc root)" = 0
