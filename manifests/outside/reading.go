@@ -8,16 +8,17 @@ import (
 
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/manifests/parse"
+	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/budget"
 )
 
 // ParseFact parses a fact's raw command output or file content in the given format. Errors never quote the text, which may
 // be a secret.
 func ParseFact(text, format string, spend *budget.Budget) (any, error) {
+	text = model.DecodeText(text)
 	if !utf8.ValidString(text) || strings.Contains(text, "\x00") {
 		return nil, errors.New("it is not UTF-8 text")
 	}
-	text = strings.TrimPrefix(text, "\ufeff")
 	switch format {
 	case "lines":
 		lines := []any{}

@@ -2,9 +2,7 @@ package parse
 
 import (
 	"bytes"
-	"encoding/binary"
 	"strings"
-	"unicode/utf16"
 	"unicode/utf8"
 
 	"github.com/settle-cm/settle/manifests/entry"
@@ -81,13 +79,12 @@ func newText(data []byte) (Text, *model.Problem) {
 	if len(data) > entry.MaxSize {
 		return Text{}, &model.Problem{Pos: start, Advice: model.Advice{Message: entry.TooLarge, Suggestion: "split it into several manifests"}}
 	}
-	if text, ok := decodeUTF16(data); ok {
-		data = text
-	}
-	if name := wideEncoding(data); name != "" {
+	raw := string(data)
+	t := Text{All: model.DecodeText(raw)}
+	// The mark of UTF-32 can begin with the mark of UTF-16, so such a file is decoded wrongly.
+	if name := wideEncoding(data); name == "UTF-32" || name != "" && t.All == raw {
 		return Text{}, &model.Problem{Pos: start, Advice: model.Advice{Message: "the file is " + name + " text", Suggestion: "save it as UTF-8"}}
 	}
-	t := Text{All: string(bytes.TrimPrefix(data, []byte(byteOrderMark)))}
 	if strings.Contains(t.All, "\r\n") {
 		t.All = strings.ReplaceAll(t.All, "\r\n", "\n")
 	}
@@ -166,26 +163,6 @@ func (t *Text) findTagDirective() int {
 }
 
 var tagDirective = model.Pattern(`(?:^|[\r\n\x{85}\x{2028}\x{2029}])(%TAG)[ \t]`)
-
-// decodeUTF16 returns a text of UTF-16 with a byte order mark as UTF-8. Editors and shells
-// of Windows write it. It returns false for any other text.
-func decodeUTF16(data []byte) ([]byte, bool) {
-	var order binary.ByteOrder = binary.LittleEndian
-	switch {
-	case len(data)%2 != 0 || wideEncoding(data) != "UTF-16":
-		return nil, false
-	case data[0] == 0xFE:
-		order = binary.BigEndian
-	case data[0] != 0xFF:
-		return nil, false
-	}
-	units := make([]uint16, len(data)/2)
-	for i := range units {
-		units[i] = order.Uint16(data[2*i:])
-	}
-	text := string(utf16.Decode(units))
-	return []byte(text), !strings.ContainsRune(text, utf8.RuneError)
-}
 
 // wideEncoding names the encoding of a text with more than one byte a character,
 // by its byte order mark or by the zero bytes of its ASCII characters.

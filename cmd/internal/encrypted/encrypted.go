@@ -33,9 +33,6 @@ func IsLocked(err error) bool { return errors.Is(err, ErrNoKey) || errors.As(err
 // binaryHeader is the start of an age file without ASCII armor.
 const binaryHeader = "age-encryption.org/"
 
-// byteOrderMark is the UTF-8 BOM, which some editors put at the start of a file.
-const byteOrderMark = "\ufeff"
-
 // Encrypt encrypts text for the recipients. The result is ASCII-armored, so that it survives git and email.
 func Encrypt(text []byte, to Recipients) ([]byte, error) {
 	var out bytes.Buffer
@@ -93,7 +90,7 @@ func (k *Keys) fit(data []byte) bool {
 // removeArmor returns an age file in binary form. It decodes all the ASCII armor up front, so that most corruption is
 // detected without a key.
 func removeArmor(data []byte) ([]byte, error) {
-	text := strings.TrimSpace(strings.TrimPrefix(string(data), byteOrderMark))
+	text := strings.TrimSpace(model.DecodeText(string(data)))
 	switch {
 	case bytes.HasPrefix(data, []byte(binaryHeader)):
 		return data, nil

@@ -165,7 +165,7 @@ func (k *key) parse() ([]age.Identity, error) {
 	if err != nil {
 		return nil, err
 	}
-	data = bytes.TrimSpace(bytes.TrimPrefix(data, []byte(byteOrderMark)))
+	data = []byte(strings.TrimSpace(model.DecodeText(string(data))))
 	switch {
 	case bytes.Contains(data, []byte("AGE-PLUGIN-")) && !bytes.Contains(data, []byte("AGE-SECRET-KEY-")):
 		return nil, errors.New("the identity of an age plugin, and settle runs no plugins")

@@ -9,6 +9,7 @@ import (
 	"golang.org/x/crypto/ssh"
 
 	"github.com/settle-cm/settle/cmd/internal/bounded"
+	"github.com/settle-cm/settle/model"
 )
 
 // ListPublic returns the public keys of k in the format of a .recipients file, and the paths of their private key files. It
@@ -52,7 +53,7 @@ func readPublic(path string) string {
 		return own.Recipient().String()
 	}
 	data, _ := bounded.ReadFile(path, bounded.Text) // already read successfully above
-	signer, err := ssh.ParsePrivateKey(data)
+	signer, err := ssh.ParsePrivateKey([]byte(model.DecodeText(string(data))))
 	locked, isLocked := errors.AsType[*ssh.PassphraseMissingError](err)
 	switch {
 	case isLocked:

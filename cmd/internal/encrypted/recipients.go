@@ -64,13 +64,13 @@ func readList(path string) (Recipients, error) {
 	if err != nil {
 		return Recipients{}, fmt.Errorf("read %s: %w", path, model.WithoutPath(err))
 	}
-	return parseRecipients(path, string(data))
+	return parseRecipients(path, model.DecodeText(string(data)))
 }
 
 // parseRecipients parses one public key per line, skipping blank lines and comments.
 func parseRecipients(path, text string) (Recipients, error) {
 	r := Recipients{Path: path}
-	text = strings.NewReplacer(byteOrderMark, "", "\r\n", "\n", "\r", "\n").Replace(text)
+	text = strings.NewReplacer("\ufeff", "", "\r\n", "\n", "\r", "\n").Replace(text)
 	for i, line := range strings.Split(text, "\n") {
 		if line = strings.TrimSpace(line); line == "" || strings.HasPrefix(line, "#") {
 			continue

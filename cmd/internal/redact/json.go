@@ -24,7 +24,7 @@ func (s *Set) AddFields(secrets []string) { s.Add(listFields(secrets)...) }
 func listFields(secrets []string) (values []string) {
 	for _, text := range secrets {
 		var document any
-		if strings.Contains(text, "{") && json.Unmarshal([]byte(strings.TrimPrefix(text, "\uFEFF")), &document) == nil {
+		if strings.Contains(text, "{") && json.Unmarshal([]byte(model.DecodeText(text)), &document) == nil {
 			values = appendFieldSecrets(values, document, false)
 		}
 	}

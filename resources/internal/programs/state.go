@@ -1,7 +1,6 @@
 package programs
 
 import (
-	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -10,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/program"
 	"github.com/settle-cm/settle/model/spelling"
 	"github.com/settle-cm/settle/model/value"
@@ -67,14 +67,14 @@ func (s state) isPresent() bool { return slices.Equal(s[propertyEnsure], []strin
 
 // parseState parses the output of `get`: one JSON object, or NAME=VALUE lines.
 func parseState(output []byte, properties []program.Property) (s state, err error) {
-	output = bytes.TrimPrefix(output, []byte("\ufeff"))
-	switch trimmed := bytes.TrimSpace(output); {
-	case len(trimmed) == 0:
+	text := model.DecodeText(string(output))
+	switch trimmed := strings.TrimSpace(text); {
+	case trimmed == "":
 		return nil, errors.New("it printed nothing: print ensure=present or ensure=absent")
 	case trimmed[0] == '{' || trimmed[0] == '[':
-		s, err = parseJSON(trimmed, properties)
+		s, err = parseJSON([]byte(trimmed), properties)
 	default:
-		s, err = parseLines(string(output))
+		s, err = parseLines(text)
 	}
 	if err != nil {
 		return nil, err

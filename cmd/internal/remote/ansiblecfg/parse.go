@@ -14,13 +14,14 @@ var (
 
 // parse returns the settings by section and key, with the syntax of Python's configparser.
 func parse(path, text string) (map[[2]string]Setting, error) {
+	text = model.DecodeText(text)
 	if strings.Contains(text, "\x00") {
 		return nil, refuse(model.Pos{File: path}, "the file is not UTF-8", "save it as UTF-8")
 	}
 	settings := map[[2]string]Setting{}
 	var at [2]string
 	var keyIndent, emptyLines int
-	for i, raw := range strings.Split(strings.TrimPrefix(text, "\ufeff"), "\n") {
+	for i, raw := range strings.Split(text, "\n") {
 		line := strings.TrimSpace(comment().ReplaceAllString(raw, ""))
 		indent := strings.Index(raw, line)
 		pos := model.Pos{File: path, Line: i + 1, Column: indent + 1}

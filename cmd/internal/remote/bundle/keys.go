@@ -1,7 +1,6 @@
 package bundle
 
 import (
-	"bytes"
 	"fmt"
 	"strings"
 
@@ -58,8 +57,8 @@ func ReadKeyKind(path string) (KeyKind, error) {
 // findKey returns the kind of key in text, or "". It matches only at the start of a line, so that a manifest or document
 // that mentions a key does not count.
 func findKey(text []byte) KeyKind {
-	for raw := range bytes.Lines(bytes.TrimPrefix(text, []byte("\uFEFF"))) {
-		line := strings.TrimRight(string(raw), " \r\n")
+	for raw := range strings.Lines(model.DecodeText(string(text))) {
+		line := strings.TrimRight(raw, " \r\n")
 		isArmor := strings.HasPrefix(line, "-----BEGIN ")
 		switch {
 		case isArmor && strings.Contains(line, "NKEY SEED"), isSeed(line):

@@ -1,7 +1,6 @@
 package prune
 
 import (
-	"bytes"
 	"cmp"
 	"maps"
 	"path/filepath"
@@ -124,12 +123,12 @@ func isYAML(name string) bool {
 
 // hasContent reports whether YAML text has more than comments and document markers.
 func hasContent(text []byte) bool {
-	for line := range bytes.Lines(bytes.TrimPrefix(text, []byte("\ufeff"))) {
-		line = bytes.TrimSpace(line)
-		if len(line) == 0 || line[0] == '#' {
+	for line := range strings.Lines(model.DecodeText(string(text))) {
+		line = strings.TrimSpace(line)
+		if line == "" || line[0] == '#' {
 			continue
 		}
-		if string(line) != "---" && string(line) != "..." {
+		if line != "---" && line != "..." {
 			return true
 		}
 	}
