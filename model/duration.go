@@ -1,6 +1,7 @@
 package model
 
 import (
+	"context"
 	"errors"
 	"strconv"
 	"strings"
@@ -57,4 +58,15 @@ func ParseDuration(text string) (time.Duration, error) {
 			return time.Duration(total), nil
 		}
 	}
+}
+
+// Sleep waits for d, or until ctx is done. It returns the cause if ctx is done, and otherwise nil.
+func Sleep(ctx context.Context, d time.Duration) error {
+	timer := time.NewTimer(d)
+	defer timer.Stop()
+	select {
+	case <-ctx.Done():
+	case <-timer.C:
+	}
+	return context.Cause(ctx)
 }

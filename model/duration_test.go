@@ -1,6 +1,7 @@
 package model
 
 import (
+	"context"
 	"errors"
 	"testing"
 	"time"
@@ -45,6 +46,21 @@ func TestParseDuration(t *testing.T) {
 	} {
 		if got, err := ParseDuration(tt.text); got != tt.want || !errors.Is(err, tt.err) {
 			t.Errorf("ParseDuration(%q) = %v, %v; want %v, %v", tt.text, got, err, tt.want, tt.err)
+		}
+	}
+}
+
+func TestSleep(t *testing.T) {
+	t.Parallel()
+	ctx, cancel := context.WithCancelCause(t.Context())
+	if err := Sleep(ctx, time.Nanosecond); err != nil {
+		t.Errorf("before the cancellation: %v", err)
+	}
+	cause := errors.New("interrupted")
+	cancel(cause)
+	for _, d := range []time.Duration{-time.Second, 0, time.Hour} {
+		if err := Sleep(ctx, d); !errors.Is(err, cause) {
+			t.Errorf("%s after the cancellation: got %v, want the cause", d, err)
 		}
 	}
 }

@@ -91,16 +91,6 @@ func waitForLock(ctx context.Context, state *machine.State) (func(), error) {
 	}
 }
 
-// sleep waits and returns false when the context ends first.
-func sleep(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-ctx.Done():
-		return false
-	case <-time.After(d):
-		return true
-	}
-}
-
 // exitAfter returns the error that stands for the exit code of a round.
 func exitAfter(ctx context.Context, code int) error {
 	if ctx.Err() != nil {

@@ -75,7 +75,7 @@ func (d *driver) drive(ctx context.Context) error {
 			if err := d.lookForOther(ctx); err != nil {
 				return err
 			}
-			if !sleep(ctx, pollEvery) {
+			if model.Sleep(ctx, pollEvery) != nil {
 				return d.ended(130, "the controller was interrupted")
 			}
 		}
@@ -119,7 +119,7 @@ func (d *driver) outlast(ctx context.Context, err error) error {
 	}
 	wait, _ := model.ParseDuration(d.rollout.Wait) // Check has seen it
 	switch {
-	case !sleep(ctx, pollEvery):
+	case model.Sleep(ctx, pollEvery) != nil:
 		return d.ended(130, "the controller was interrupted")
 	case time.Since(d.lost) >= wait:
 		return d.ended(exitUnreadable, err.Error())

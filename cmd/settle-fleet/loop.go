@@ -9,6 +9,7 @@ import (
 
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/agent"
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/release"
+	"github.com/settle-cm/settle/model"
 )
 
 // news holds the rollouts that were written since the loop looked last. Messages come from
@@ -118,12 +119,12 @@ func wait(ctx context.Context, a *agent.Agent, desk *agent.Desk, heard *news) fu
 			}
 		case <-closed: // the library gives up after an error of the server that it does not know
 			a.Log.Warn("the server has closed the connection: the agent starts again")
-			sleep(ctx, closedPause)
+			_ = model.Sleep(ctx, closedPause)
 			return nil
 		case <-timer.C:
 			return a.Round
 		case r := <-desk.Requests:
-			if !sleep(ctx, agent.SpreadOf(r, a.Config.Machine)) {
+			if model.Sleep(ctx, agent.SpreadOf(r, a.Config.Machine)) != nil {
 				return nil
 			}
 			return func(ctx context.Context) int { return a.Do(ctx, r) }

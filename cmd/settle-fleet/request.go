@@ -11,6 +11,7 @@ import (
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/bus"
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/rollout"
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/status"
+	"github.com/settle-cm/settle/model"
 )
 
 // answerLimit is how long machines may take to say that they heard a request.
@@ -94,7 +95,7 @@ func (r *request) wait(ctx context.Context, limit time.Duration) error {
 	}
 	ctx, stop := context.WithTimeout(ctx, limit)
 	defer stop()
-	for len(r.ends) < accepted && sleep(ctx, pollEvery/4) {
+	for len(r.ends) < accepted && model.Sleep(ctx, pollEvery/4) == nil {
 		all, _, err := readMachineStatuses(ctx, r.conn)
 		if err != nil && ctx.Err() == nil {
 			return err

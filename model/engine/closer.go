@@ -126,7 +126,7 @@ func (w *walk) actAsCloser(ctx context.Context, t Task, act Act) (model.Result, 
 func (w *walk) withGrace(ctx context.Context) (late context.Context, release func()) {
 	late, cancel := context.WithCancelCause(context.WithoutCancel(ctx))
 	stop := context.AfterFunc(ctx, func() {
-		pause(late, max(w.opts.Grace, time.Second))
+		_ = model.Sleep(late, max(w.opts.Grace, time.Second))
 		cancel(context.Cause(ctx))
 	})
 	return late, func() {

@@ -7,6 +7,8 @@ import (
 	"strconv"
 	"sync"
 	"time"
+
+	"github.com/settle-cm/settle/model"
 )
 
 // maxRetryAfter is the longest Retry-After delay that settle honours.
@@ -56,12 +58,7 @@ func (p *pauses) wait(ctx context.Context, address string) error {
 	case left > maxRetryAfter:
 		return asked.tooLong
 	}
-	select {
-	case <-ctx.Done():
-		return context.Cause(ctx)
-	case <-time.After(left):
-		return nil
-	}
+	return model.Sleep(ctx, left)
 }
 
 // retryAfter parses the Retry-After header, which is seconds or a date (RFC 9110, 10.2.3). A date is compared with the

@@ -10,6 +10,8 @@ import (
 	"os"
 	"strings"
 	"time"
+
+	"github.com/settle-cm/settle/model"
 )
 
 // Held is the error of a lock that another settle holds.
@@ -71,10 +73,8 @@ func (s Store) Lock(ctx context.Context, wait time.Duration, me Holder) (*Journa
 			}
 			left = time.Millisecond
 		}
-		select {
-		case <-ctx.Done():
-			return nil, fmt.Errorf("wait for the lock: %w", context.Cause(ctx))
-		case <-time.After(min(left, lockPause)):
+		if err := model.Sleep(ctx, min(left, lockPause)); err != nil {
+			return nil, fmt.Errorf("wait for the lock: %w", err)
 		}
 	}
 }
@@ -83,10 +83,8 @@ func (s Store) Lock(ctx context.Context, wait time.Duration, me Holder) (*Journa
 // comes first. It writes nothing, so the name of a killed holder stays for the next Lock.
 func (s Store) AwaitRelease(ctx context.Context, deadline time.Time, h *Holder) bool {
 	for time.Now().Before(deadline) {
-		select {
-		case <-ctx.Done():
+		if model.Sleep(ctx, lockPause) != nil {
 			return false
-		case <-time.After(lockPause):
 		}
 		file, err := s.tryLock()
 		if err == nil {

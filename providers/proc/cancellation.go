@@ -34,10 +34,7 @@ func mayBeCancelled(exit model.Exit) bool {
 // awaitCancellation waits until cancellationDeadline. It returns *Interrupted as soon as ctx is cancelled.
 func awaitCancellation(ctx context.Context) error {
 	if deadline := cancellationDeadline.Load(); deadline != nil {
-		select {
-		case <-ctx.Done():
-		case <-time.After(time.Until(*deadline)):
-		}
+		_ = model.Sleep(ctx, time.Until(*deadline)) // ctx is checked below
 		cancellationDeadline.CompareAndSwap(deadline, nil)
 	}
 	if ctx.Err() != nil {

@@ -179,9 +179,7 @@ func forkWithRetry(ctx context.Context, umask *int, program string, argv []strin
 		if !errors.Is(err, syscall.ETXTBSY) || pause > 200*time.Millisecond {
 			return pid, err
 		}
-		select {
-		case <-time.After(pause):
-		case <-ctx.Done():
+		if model.Sleep(ctx, pause) != nil {
 			return 0, err
 		}
 	}

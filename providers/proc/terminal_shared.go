@@ -78,8 +78,5 @@ func raiseCtrlC(ctx context.Context) error {
 }
 
 func awaitOwnSignal(ctx context.Context) {
-	select {
-	case <-ctx.Done():
-	case <-time.After(ownSignalTime):
-	}
+	_ = model.Sleep(ctx, ownSignalTime) // the signal cancels ctx, which ends the wait
 }

@@ -40,10 +40,8 @@ func (w *waiter) awaitLock(ctx context.Context) (found bool, err error) {
 		if w.waited+w.now().Sub(start) >= w.limit {
 			return true, fmt.Errorf("another package manager runs: %s, waited %s", holder, w.limit)
 		}
-		select {
-		case <-ctx.Done():
-			return true, context.Cause(ctx)
-		case <-time.After(lockPace):
+		if err := model.Sleep(ctx, lockPace); err != nil {
+			return true, err
 		}
 	}
 }

@@ -183,7 +183,7 @@ func (r *run) watch(ctx context.Context, verb string, restarts int) error {
 		r.stage.Watching = nil // the engine allows one call, and startParts may watch again after a reload
 	}
 	for end := time.Now().Add(r.steady); time.Now().Before(end); {
-		if err := pause(ctx, min(time.Until(end), steadyPace)); err != nil {
+		if err := model.Sleep(ctx, min(time.Until(end), steadyPace)); err != nil {
 			return err
 		}
 		r.service.machine.query.forget()
@@ -198,15 +198,6 @@ func (r *run) watch(ctx context.Context, verb string, restarts int) error {
 		}
 	}
 	return nil
-}
-
-func pause(ctx context.Context, d time.Duration) error {
-	select {
-	case <-ctx.Done():
-		return context.Cause(ctx)
-	case <-time.After(d):
-		return nil
-	}
 }
 
 // unmetCondition matches the line about a condition that kept a unit from starting. Each version of

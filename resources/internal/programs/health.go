@@ -111,10 +111,8 @@ func (r *resource) watchHealth(ctx context.Context) (_ model.Sign, hasSign bool)
 		end = end.Add(model.DefaultPatience)
 	}
 	for {
-		select {
-		case <-ctx.Done():
+		if model.Sleep(ctx, time.Until(next)) != nil {
 			return model.Sign{}, false
-		case <-time.After(time.Until(next)):
 		}
 		sign, hasSign := r.askHealth(ctx)
 		if sign.Err == nil || sign.IsFinal || time.Now().After(end) {

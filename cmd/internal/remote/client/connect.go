@@ -134,10 +134,8 @@ func (d *Dialer) greetPatiently(ctx context.Context, login hosts.Login) (*conn, 
 		if failure == nil || d.Alone || pause > lastPause || failure.Stage != Unreachable || !dropped().MatchString(failure.Said) {
 			return c, failure
 		}
-		select {
-		case <-ctx.Done():
+		if model.Sleep(ctx, pause/2+rand.N(pause)) != nil {
 			return nil, failure
-		case <-time.After(pause/2 + rand.N(pause)):
 		}
 	}
 }

@@ -10,7 +10,6 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/remote/client"
 	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
-	"github.com/settle-cm/settle/cmd/internal/run/verdict"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -60,7 +59,7 @@ func (r *Run) judge(ctx context.Context, n int, q wire.LoginQuestion) *wire.Logi
 		failure = r.probe(ctx, n, 0, first)
 	case q.IsBefore:
 	case q.IsTrial:
-		_ = verdict.Pause(ctx, r.Dialer.Beat.Pause()/2) // sshd may be in the middle of a reload
+		_ = model.Sleep(ctx, r.Dialer.Beat.Pause()/2) // sshd may be in the middle of a reload
 		if failure = r.probe(ctx, n, 0, w.next()); failure == nil {
 			v = r.describeMove(ctx, w)
 		}
@@ -85,7 +84,7 @@ func (r *Run) judge(ctx context.Context, n int, q wire.LoginQuestion) *wire.Logi
 func (r *Run) confirm(ctx context.Context, n int, q wire.LoginQuestion) wire.LoginAnswer {
 	w, beat := r.session(n).watch, r.Dialer.Beat
 	if q.MayClose {
-		_ = verdict.Pause(ctx, beat.Pause()/2) // sshd may still be listening on its old port
+		_ = model.Sleep(ctx, beat.Pause()/2) // sshd may still be listening on its old port
 	}
 	failure := r.probe(ctx, n, beat.Silence(), w.next())
 	if failure != nil && len(w.logins) > 1 && r.probe(ctx, n, 0, w.logins[0]) == nil {
@@ -157,7 +156,7 @@ func (r *Run) probe(ctx context.Context, n int, patience time.Duration, logins .
 		if wait == r.Dialer.Beat.Pace() {
 			r.Show.Log(n, "waiting for a new login: "+failure.Message)
 		}
-		if verdict.Pause(ctx, wait-time.Since(began)) != nil {
+		if model.Sleep(ctx, wait-time.Since(began)) != nil {
 			return failure
 		}
 	}
@@ -204,7 +203,7 @@ func (r *Run) reconnect(ctx context.Context, n int, w *watch) (opened *client.Se
 				r.Show.Log(n, "a new login is refused: "+failure.Message)
 			}
 		}
-		if verdict.Pause(ctx, beat.Pace()-time.Since(began)) != nil {
+		if model.Sleep(ctx, beat.Pace()-time.Since(began)) != nil {
 			break
 		}
 	}

@@ -10,7 +10,6 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/run/lockout/sshd"
 	"github.com/settle-cm/settle/cmd/internal/run/lockout/tested"
-	"github.com/settle-cm/settle/cmd/internal/run/verdict"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -87,7 +86,7 @@ func (p *Policy) testAccess(ctx context.Context) bool {
 	if ctx.Err() == nil && !p.access.isFresh.Load() {
 		tests.Now = p.runAccessTest(ctx)
 		if tests.IsLockOut() { // sshd, a firewall or a route may be in the middle of a reload
-			_ = verdict.Pause(ctx, time.Second) // a canceled test is discarded below
+			_ = model.Sleep(ctx, time.Second) // a canceled test is discarded below
 			tests.Now = p.runAccessTest(ctx)
 		}
 		p.access.isFresh.Store(ctx.Err() == nil)

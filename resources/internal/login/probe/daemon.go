@@ -103,10 +103,8 @@ func awaitDoors(ctx context.Context, isStarted bool) []door {
 		if doors := listDoors(); len(doors) > 0 || !isStarted {
 			return doors
 		}
-		select {
-		case <-ctx.Done():
+		if model.Sleep(ctx, 50*time.Millisecond) != nil {
 			return nil
-		case <-time.After(50 * time.Millisecond):
 		}
 	}
 }

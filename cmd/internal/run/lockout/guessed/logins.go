@@ -8,7 +8,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/settle-cm/settle/cmd/internal/run/verdict"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -50,8 +49,8 @@ func (g *guesser) applyLoginTest(ctx context.Context, users []model.Admin) {
 	if !g.logins.isDue.Load() || g.findRefusals(ctx, users) == nil {
 		return
 	}
-	_ = verdict.Pause(ctx, time.Second) // sshd may be in the middle of a reload; a canceled test refuses nobody
-	if !g.machine.RunsSSHD() {          // other checks report a failed sshd, and the manifest may stop it on purpose
+	_ = model.Sleep(ctx, time.Second) // sshd may be in the middle of a reload; a canceled test refuses nobody
+	if !g.machine.RunsSSHD() {        // other checks report a failed sshd, and the manifest may stop it on purpose
 		return
 	}
 	refusals := g.findRefusals(ctx, users)
