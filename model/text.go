@@ -18,3 +18,15 @@ func DecodeText(raw string) string {
 	}
 	return text
 }
+
+// FirstLine returns the first line of text that is not blank, without the whitespace around it.
+func FirstLine(text string) string {
+	line, _, _ := strings.Cut(strings.TrimSpace(text), "\n")
+	return strings.TrimSpace(line)
+}
+
+// LastLine returns the last line of text that is not blank, without the whitespace around it.
+func LastLine(text string) string {
+	text = strings.TrimSpace(text)
+	return strings.TrimSpace(text[strings.LastIndex(text, "\n")+1:])
+}

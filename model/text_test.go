@@ -29,3 +29,17 @@ func TestDecodeText(t *testing.T) {
 		}
 	}
 }
+
+func TestFirstAndLastLine(t *testing.T) {
+	t.Parallel()
+	for _, tt := range []struct{ text, first, last string }{
+		{"", "", ""},
+		{" \n\t\n", "", ""},
+		{"a b", "a b", "a b"},
+		{"\n a \r\nb\r\n c \r\n\r\n", "a", "c"},
+	} {
+		if first, last := FirstLine(tt.text), LastLine(tt.text); first != tt.first || last != tt.last {
+			t.Errorf("%q: got %q and %q, want %q and %q", tt.text, first, last, tt.first, tt.last)
+		}
+	}
+}

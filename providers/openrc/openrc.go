@@ -224,8 +224,7 @@ func (m Manager) run(ctx context.Context, timeout time.Duration, argv ...string)
 
 // lastLine returns the last line of output without OpenRC's " * " marker.
 func lastLine(output string) string {
-	lines := strings.Split(strings.TrimSpace(output), "\n")
-	line := strings.TrimLeft(lines[len(lines)-1], " *")
+	line := strings.TrimLeft(model.LastLine(output), " *")
 	if line == "" {
 		return "no reason was given"
 	}

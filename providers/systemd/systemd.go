@@ -234,7 +234,7 @@ func (m Manager) readFileStates(ctx context.Context, timeout time.Duration, list
 			if err != nil {
 				return err
 			}
-			u.File = lastLine(word)
+			u.File = model.LastLine(word)
 			u.Stale = false // it has no [Install] section that could have changed
 		case "enabled":
 			if !isStillEnabled(u) {
@@ -380,7 +380,7 @@ func (m Manager) output(ctx context.Context, timeout time.Duration, argv ...stri
 
 // firstLine returns the first line of output without systemctl's own prefix.
 func firstLine(output string) string {
-	line, _, _ := strings.Cut(strings.TrimSpace(output), "\n")
+	line := model.FirstLine(output)
 	for _, prefix := range []string{"Failed to ", "Job for "} {
 		if rest, ok := strings.CutPrefix(line, prefix); ok {
 			return strings.TrimSuffix(rest, ".")
@@ -390,10 +390,4 @@ func firstLine(output string) string {
 		return "systemctl gave no reason"
 	}
 	return line
-}
-
-// lastLine returns the last line of output without spaces around it.
-func lastLine(output string) string {
-	output = strings.TrimSpace(output)
-	return strings.TrimSpace(output[strings.LastIndex(output, "\n")+1:])
 }

@@ -23,6 +23,7 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
+	"github.com/settle-cm/settle/model"
 )
 
 // Limits on a host's output, in bytes.
@@ -188,8 +189,8 @@ func (c *conn) explain(err error, doing string, lost Stage) *Error {
 	ssh, host := c.stderr.take(), c.noise.take()
 	ended := fmt.Sprintf("ssh ended with %s", c.cmd.ProcessState)
 	if code == sshFailed || code < 0 {
-		return &Error{Stage: lost, Message: cmp.Or(lastLine(ssh), ended), Said: ssh}
+		return &Error{Stage: lost, Message: cmp.Or(model.LastLine(ssh), ended), Said: ssh}
 	}
 	said := cmp.Or(host, ssh)
-	return &Error{Stage: Unusable, Message: doing + ": " + cmp.Or(lastLine(said), ended), Said: said}
+	return &Error{Stage: Unusable, Message: doing + ": " + cmp.Or(model.LastLine(said), ended), Said: said}
 }

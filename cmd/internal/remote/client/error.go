@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"strings"
 	"sync"
+
+	"github.com/settle-cm/settle/model"
 )
 
 // Stage classifies an Error by how far the connection to the host got.
@@ -28,7 +30,7 @@ type Error struct {
 
 // IsOfSudo reports whether sudo caused the failure.
 func (e *Error) IsOfSudo() bool {
-	return e.isDeniedBySudoers || strings.Contains(lastLine(e.Said), "sudo")
+	return e.isDeniedBySudoers || strings.Contains(model.LastLine(e.Said), "sudo")
 }
 
 // Error returns Message. It omits Said, which may be long.
@@ -63,5 +65,3 @@ func (t *tail) take() string {
 	t.text = nil
 	return strings.Join(lines, "\n")
 }
-
-func lastLine(text string) string { return text[strings.LastIndex(text, "\n")+1:] }

@@ -267,6 +267,6 @@ func (s *starter) offer(read func() (*program, error), identity string) {
 	s.order(fmt.Sprintf("take %s %d", p.digest, size))
 	s.exchange(data)
 	if s.order("start " + p.digest + " " + identity); !s.isOver() {
-		s.refusal = cmp.Or(lastLine(s.noise.take()), "it ended without a message")
+		s.refusal = cmp.Or(model.LastLine(s.noise.take()), "it ended without a message")
 	}
 }

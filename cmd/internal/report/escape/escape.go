@@ -9,6 +9,8 @@ import (
 	"unicode"
 	"unicode/utf16"
 	"unicode/utf8"
+
+	"github.com/settle-cm/settle/model"
 )
 
 // Text returns a text that is safe to show on a terminal, on one line: control
@@ -18,8 +20,7 @@ func Text(text string) string { return escape(text, "") }
 
 // FirstLine is Text for the first line that is not blank. A list shows only that line of a description.
 func FirstLine(text string) string {
-	line, _, _ := strings.Cut(strings.TrimSpace(text), "\n")
-	return Text(strings.TrimSpace(line))
+	return Text(model.FirstLine(text))
 }
 
 // JoinLines is Text for prose, such as a description. It joins the lines with spaces, and leaves out empty lines.

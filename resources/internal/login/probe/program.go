@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/proc"
 )
 
@@ -44,7 +45,9 @@ func newCommand(ctx context.Context, argv ...string) (*exec.Cmd, error) {
 // failure is the error for a non-zero exit status, with the program's standard error.
 type failure struct{ program, said string }
 
-func (f failure) Error() string { return f.program + ": " + cmp.Or(firstLine(f.said), "it fails") }
+func (f failure) Error() string {
+	return f.program + ": " + cmp.Or(model.FirstLine(f.said), "it fails")
+}
 
 // run returns the standard output of a program.
 func run(ctx context.Context, input string, argv ...string) (string, error) {
@@ -63,9 +66,4 @@ func run(ctx context.Context, input string, argv ...string) (string, error) {
 		return "", fmt.Errorf("run %s: %w", argv[0], cmp.Or(ctx.Err(), err))
 	}
 	return string(out), nil
-}
-
-func firstLine(text string) string {
-	line, _, _ := strings.Cut(strings.TrimSpace(text), "\n")
-	return strings.TrimSpace(line)
 }

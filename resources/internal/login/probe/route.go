@@ -10,6 +10,8 @@ import (
 	"net/netip"
 	"slices"
 	"strings"
+
+	"github.com/settle-cm/settle/model"
 )
 
 // route is the host's route to a client. The test assumes that the client's packets arrive the same way.
@@ -41,7 +43,7 @@ func findRoute(ctx context.Context, client netip.Addr) (route, error) {
 		Gateway netip.Addr `json:"gateway"`
 	}
 	if json.Unmarshal([]byte(out), &found) != nil || len(found) == 0 || !found[0].Prefsrc.IsValid() {
-		return route{}, fmt.Errorf("ip names no source for the route: %s", firstLine(out))
+		return route{}, fmt.Errorf("ip names no source for the route: %s", model.FirstLine(out))
 	}
 	r := route{client: client, device: found[0].Dev, servers: []netip.Addr{found[0].Prefsrc}, own: listAddresses(net.InterfaceAddrs)}
 	return r.addDevice(cmp.Or(found[0].Gateway, client))

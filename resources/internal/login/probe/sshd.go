@@ -17,7 +17,7 @@ import (
 func readSettings(ctx context.Context, options []string) (none sshd.Settings, _ error) {
 	out, err := run(ctx, "", append([]string{"sshd", "-T"}, options...)...)
 	if failed, ok := errors.AsType[failure](err); ok && failed.said != "" {
-		return none, refusal("sshd refuses its configuration: " + firstLine(failed.said))
+		return none, refusal("sshd refuses its configuration: " + model.FirstLine(failed.said))
 	}
 	if err == nil && out == "" {
 		return none, errors.New("sshd -T prints nothing, as when SELinux confines it")
