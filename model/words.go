@@ -22,6 +22,14 @@ func CountNoun(n int, noun string) string {
 	return fmt.Sprintf("%d %ss", n, noun)
 }
 
+// ListSome joins the first texts of a list, at most limit, and counts the others: "a, b and 3 more".
+func ListSome(texts []string, limit int) string {
+	if n := len(texts) - limit; n > 0 {
+		return fmt.Sprintf("%s and %d more", strings.Join(texts[:limit], ", "), n)
+	}
+	return strings.Join(texts, ", ")
+}
+
 // Wrap breaks a text at spaces into lines of at most width bytes.
 func Wrap(text string, width int) []string {
 	var lines []string

@@ -114,11 +114,7 @@ func (a *archive) namePurged(paths []string) string {
 			top = append(top, path)
 		}
 	}
-	named := strings.Join(top[:min(len(top), maxPurgeNamed)], ", ")
-	if len(top) > maxPurgeNamed {
-		named += fmt.Sprintf(" and %d more", len(top)-maxPurgeNamed)
-	}
-	return named + " from " + a.extract
+	return model.ListSome(top, maxPurgeNamed) + " from " + a.extract
 }
 
 // listPurged formats purged paths for Decision.Diff.

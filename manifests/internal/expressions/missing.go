@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/value"
 )
 
@@ -41,10 +42,7 @@ func describeKeys(m value.Map, missing string, suggest func(string, []string) st
 	if len(m) == 0 {
 		return "it is empty"
 	}
-	keys := strings.Join(m[:min(most, len(m))].Keys(), ", ")
-	if len(m) > most {
-		keys += fmt.Sprintf(" and %d more", len(m)-most)
-	}
+	keys := model.ListSome(m.Keys(), most)
 	if meant := suggest(missing, m.Keys()); meant != "" {
 		return fmt.Sprintf("did you mean %q? It has %s", meant, keys)
 	}

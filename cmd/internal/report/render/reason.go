@@ -1,7 +1,6 @@
 package render
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
@@ -118,13 +117,10 @@ func DescribeInstances(of string, instances []string) string {
 		isInner := strings.Contains(id, "/") && slices.ContainsFunc(instances, func(other string) bool { return strings.Contains(id, other+"/") })
 		return of == id || strings.Contains(of, id+"/") || isInner
 	})
-	switch len(outer) {
-	case 0:
+	if len(outer) == 0 {
 		return ""
-	case 1:
-		return "in " + outer[0]
 	}
-	return fmt.Sprintf("in %s and %d more", outer[0], len(outer)-1)
+	return "in " + model.ListSome(outer, 1)
 }
 
 // possibleAction returns the verb for a resource that a plan shows as "may run", or "".

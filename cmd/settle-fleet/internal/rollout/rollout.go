@@ -182,13 +182,7 @@ func DropEmptyWaves(r *release.Rollout, machines []Machine) (waves []string) {
 const maxNames = 5
 
 // Names lists machines in a message. A line for 10,000 machines has to stay a line.
-func Names(machines []string) string {
-	text := strings.Join(machines[:min(len(machines), maxNames)], ", ")
-	if more := len(machines) - maxNames; more > 0 {
-		text += fmt.Sprintf(" and %d more", more)
-	}
-	return text
-}
+func Names(machines []string) string { return model.ListSome(machines, maxNames) }
 
 // Group is machines that fail in the same way.
 type Group struct {
