@@ -3,6 +3,7 @@ package model
 import (
 	"context"
 	"errors"
+	"fmt"
 	"strconv"
 	"strings"
 	"time"
@@ -69,4 +70,18 @@ func Sleep(ctx context.Context, d time.Duration) error {
 	case <-timer.C:
 	}
 	return context.Cause(ctx)
+}
+
+// DescribeAge formats the time since an event in its largest unit, such as "5m ago".
+func DescribeAge(age time.Duration) string {
+	const day = 24 * time.Hour
+	switch {
+	case age < time.Minute:
+		return "just now"
+	case age < time.Hour:
+		return fmt.Sprintf("%dm ago", age/time.Minute)
+	case age < 2*day:
+		return fmt.Sprintf("%dh ago", age/time.Hour)
+	}
+	return fmt.Sprintf("%dd ago", age/day)
 }

@@ -64,3 +64,15 @@ func TestSleep(t *testing.T) {
 		}
 	}
 }
+
+func TestDescribeAge(t *testing.T) {
+	t.Parallel()
+	for age, want := range map[time.Duration]string{
+		-time.Hour: "just now", 59 * time.Second: "just now", time.Minute: "1m ago", 59 * time.Minute: "59m ago",
+		time.Hour: "1h ago", 90 * time.Minute: "1h ago", 47 * time.Hour: "47h ago", 48 * time.Hour: "2d ago",
+	} {
+		if got := DescribeAge(age); got != want {
+			t.Errorf("%s: got %q, want %q", age, got, want)
+		}
+	}
+}

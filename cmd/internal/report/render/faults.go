@@ -84,7 +84,7 @@ func padCell(text string, width int) string {
 
 // describeSpan formats a fault's age as "for 5m", or "new".
 func describeSpan(age time.Duration) string {
-	if span, isPast := strings.CutSuffix(describeAge(age), " ago"); isPast {
+	if span, isPast := strings.CutSuffix(model.DescribeAge(age), " ago"); isPast {
 		return "for " + span
 	}
 	return "new"

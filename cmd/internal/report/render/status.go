@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"strings"
-	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/health"
 	"github.com/settle-cm/settle/cmd/internal/report/columns"
@@ -21,7 +20,7 @@ type statusLine struct {
 func newStatusLine(h *health.Status) statusLine {
 	line := statusLine{Host: escape.Text(h.Host), State: escape.Text(string(h.DisplayState()))}
 	if h.Last != nil {
-		line.Age, line.By = describeAge(h.Time.Sub(h.Last.Ended())), escape.Text(nameStarter(h.Last))
+		line.Age, line.By = model.DescribeAge(h.Time.Sub(h.Last.Ended())), escape.Text(nameStarter(h.Last))
 		line.Commit = escape.Text(describeCommit(h))
 	}
 	for _, describe := range remarks {
@@ -87,19 +86,6 @@ func nameStarter(r *model.RunRecord) string {
 	}
 	operator, _, _ := strings.Cut(r.Operator, "@")
 	return cmp.Or(operator, r.Admin, r.User)
-}
-
-func describeAge(age time.Duration) string {
-	const day = 24 * time.Hour
-	switch {
-	case age < time.Minute:
-		return "just now"
-	case age < time.Hour:
-		return fmt.Sprintf("%dm ago", age/time.Minute)
-	case age < 2*day:
-		return fmt.Sprintf("%dh ago", age/time.Hour)
-	}
-	return fmt.Sprintf("%dd ago", age/day)
 }
 
 func describeCommit(h *health.Status) string {

@@ -71,7 +71,7 @@ func remarkOnFaults(h *health.Status) string {
 		texts = append(texts, "settle check shows "+model.CountNoun(len(h.Faults)-maxShown, "more fault"))
 	}
 	if age := h.Time.Sub(h.Checked); len(texts) > 0 && age >= time.Hour {
-		texts = append(texts, "last checked "+describeAge(age))
+		texts = append(texts, "last checked "+model.DescribeAge(age))
 	}
 	return strings.Join(texts, "; ")
 }
@@ -89,7 +89,7 @@ func remarkOnRejected(h *health.Status) string {
 	if r == nil {
 		return ""
 	}
-	origin := fmt.Sprintf("(%s, %s)", nameStarter(&r.RunRecord), describeAge(h.Time.Sub(r.Ended())))
+	origin := fmt.Sprintf("(%s, %s)", nameStarter(&r.RunRecord), model.DescribeAge(h.Time.Sub(r.Ended())))
 	if !r.WaitsSince.IsZero() { // a postponed pull, not a refusal; Error explains it
 		return r.Error + " " + origin
 	}
@@ -105,7 +105,7 @@ func remarkOnPartial(h *health.Status) string {
 	if p == nil {
 		return ""
 	}
-	text := nameStarter(p) + " applied a part " + describeAge(h.Time.Sub(p.Ended()))
+	text := nameStarter(p) + " applied a part " + model.DescribeAge(h.Time.Sub(p.Ended()))
 	if p.ExitCode == nil || !exit.IsSuccess(*p.ExitCode) {
 		text += " (" + endOfRun(p) + ")"
 	}
@@ -116,7 +116,7 @@ func remarkOnRunning(h *health.Status) string {
 	if h.Running == nil {
 		return ""
 	}
-	return fmt.Sprintf("an apply is running (%s, started %s)", nameStarter(h.Running), describeAge(h.Time.Sub(h.Running.Started)))
+	return fmt.Sprintf("an apply is running (%s, started %s)", nameStarter(h.Running), model.DescribeAge(h.Time.Sub(h.Running.Started)))
 }
 
 func remarkOnPause(h *health.Status) string {
