@@ -27,8 +27,24 @@ func File(path string, text []byte, mode fs.FileMode) error {
 	return Finish(temp, path, err)
 }
 
+// Symlink points the link at path to target. It does not sync the directory.
+func Symlink(target, path string) error {
+	temp := tempName(path)
+	if err := os.Symlink(target, temp); err != nil {
+		return nameFile(err, path)
+	}
+	err := os.Rename(temp, path)
+	if err != nil {
+		_ = os.Remove(temp) // the error of the rename is reported
+	}
+	return nameFile(err, path)
+}
+
 // tempPrefix begins the name of a file that is not complete yet.
 const tempPrefix = ".settle-"
+
+// tempName returns a random name in the directory of path.
+func tempName(path string) string { return filepath.Join(filepath.Dir(path), tempPrefix+rand.Text()) }
 
 // Sweep removes the files that killed writers have left in a directory. A writer that still
 // works there would fail.
@@ -44,7 +60,7 @@ func Sweep(dir string) {
 // Create opens a new file beside path, with what the umask leaves of the mode. Its name is
 // random, because others may write to the directory too.
 func Create(path string, mode fs.FileMode) (*os.File, error) {
-	file, err := os.OpenFile(filepath.Join(filepath.Dir(path), tempPrefix+rand.Text()), os.O_WRONLY|os.O_CREATE|os.O_EXCL, mode)
+	file, err := os.OpenFile(tempName(path), os.O_WRONLY|os.O_CREATE|os.O_EXCL, mode)
 	return file, nameFile(err, path)
 }
 

@@ -56,3 +56,27 @@ func TestErrorLeavesTheOldFileAlone(t *testing.T) {
 		t.Errorf("%q beside %q has %q: %v, %v", names, hidden, text, err, readErr)
 	}
 }
+
+func TestSymlink(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	link := filepath.Join(dir, "current")
+	for _, target := range []string{"v1", "v2"} {
+		if err := Symlink(target, link); err != nil {
+			t.Fatal(err)
+		}
+		if got, err := os.Readlink(link); got != target {
+			t.Errorf("the link points to %q, %v; want %q", got, err, target)
+		}
+	}
+	taken := filepath.Join(dir, "taken")
+	if err := os.Mkdir(taken, 0o700); err != nil {
+		t.Fatal(err)
+	}
+	if err := Symlink("v3", taken); err == nil {
+		t.Error("a symlink has replaced a directory")
+	}
+	if entries, _ := os.ReadDir(dir); len(entries) != 2 {
+		t.Errorf("a temporary link is left: %v", entries)
+	}
+}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"crypto/sha256"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"io/fs"
 	"os"
@@ -18,6 +17,7 @@ import (
 	"github.com/settle-cm/settle/model/program"
 	"github.com/settle-cm/settle/model/secret"
 	"github.com/settle-cm/settle/model/value"
+	"github.com/settle-cm/settle/providers/replace"
 	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
@@ -61,18 +61,7 @@ func (k *kind) store(dir string) error {
 		return nil
 	}
 	_, text := k.pack()
-	file, err := os.CreateTemp(dir, "new-")
-	if err != nil {
-		return err
-	}
-	_, err = file.Write(text)
-	if err = errors.Join(err, file.Sync(), file.Close()); err != nil {
-		return errors.Join(err, os.Remove(file.Name()))
-	}
-	if err := os.Rename(file.Name(), target); err != nil {
-		return err
-	}
-	return syncDirectories(dir)
+	return replace.File(target, text, 0o600)
 }
 
 // openKind returns the stored type named folder, without any declared resources.

@@ -1,7 +1,6 @@
 package server
 
 import (
-	"crypto/rand"
 	"crypto/sha256"
 	"encoding/hex"
 	"errors"
@@ -14,6 +13,7 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
+	"github.com/settle-cm/settle/providers/replace"
 )
 
 // keptPrograms is how many settle binaries a host caches, so that users with different versions need not upload on every
@@ -75,12 +75,7 @@ func linkProgram(home string) error {
 	if present, _ := os.Readlink(link); present == target {
 		return nil
 	}
-	next := link + "." + rand.Text()
-	if err := os.Symlink(target, next); err != nil {
-		return err
-	}
-	defer os.Remove(next) // only needed if the rename fails
-	return os.Rename(next, link)
+	return replace.Symlink(target, link)
 }
 
 // findOwnProgram returns the path of the running binary: programs/DIGEST if it was uploaded, or else an absolute path.

@@ -219,14 +219,7 @@ func (b *boundedWriter) Write(p []byte) (n int, err error) {
 func (s *State) putInForce(name, version string) error {
 	dir := s.nameDir(name)
 	before, _ := os.Readlink(filepath.Join(dir, "current")) // "" for the first one
-	next := filepath.Join(dir, "next")
-	if err := os.Remove(next); err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return fmt.Errorf("make the release current: %w", err)
-	}
-	err := os.Symlink(filepath.Join(version, "tree"), next)
-	if err == nil {
-		err = os.Rename(next, filepath.Join(dir, "current"))
-	}
+	err := replace.Symlink(filepath.Join(version, "tree"), filepath.Join(dir, "current"))
 	if err == nil {
 		err = replace.SyncDir(dir)
 	}
