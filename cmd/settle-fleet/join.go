@@ -13,12 +13,12 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/settle-cm/settle/cmd/internal/bounded"
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/bus"
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/config"
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/release"
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/signature"
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/source"
+	"github.com/settle-cm/settle/providers/bounded"
 	"github.com/settle-cm/settle/providers/replace"
 )
 

@@ -6,10 +6,10 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/settle-cm/settle/cmd/internal/bounded"
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/release"
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/signature"
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/signing"
+	"github.com/settle-cm/settle/providers/bounded"
 )
 
 // signFlags belong to the commands that sign a text.

@@ -9,10 +9,10 @@ import (
 	"os"
 	"time"
 
-	"github.com/settle-cm/settle/cmd/internal/bounded"
 	"github.com/settle-cm/settle/cmd/internal/remote/bundle"
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/release"
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/signature"
+	"github.com/settle-cm/settle/providers/bounded"
 )
 
 // verifyCommand checks a release offline in the same way as a machine. A pipeline can ask

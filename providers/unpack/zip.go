@@ -10,6 +10,8 @@ import (
 	"strings"
 
 	"github.com/klauspost/compress/flate"
+
+	"github.com/settle-cm/settle/providers/bounded"
 )
 
 const (
@@ -87,8 +89,8 @@ func (t *tree) addZipEntry(f *zip.File) error {
 		e.kind, e.content = regular, r
 		return t.add(e)
 	}
-	text, err := io.ReadAll(io.LimitReader(r, maxLinkText+1))
-	if err != nil || len(text) > maxLinkText {
+	text, err := bounded.Read(r, maxLinkText)
+	if err != nil {
 		return t.refuse(name, "its link is damaged")
 	}
 	e.kind, e.target, e.size = symlink, string(text), 0

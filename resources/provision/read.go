@@ -8,6 +8,7 @@ import (
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
+	"github.com/settle-cm/settle/providers/bounded"
 )
 
 // maxFile is the largest size in bytes of a file with a key, a token or an inventory. A
@@ -49,12 +50,12 @@ func (s *server) readDeclared(path string) (string, error) {
 // readAll reads a file up to maxFile and closes it.
 func readAll(f io.ReadCloser, path string) (string, error) {
 	defer f.Close()
-	data, err := io.ReadAll(io.LimitReader(f, maxFile+1))
+	data, err := bounded.Read(f, maxFile)
 	switch {
+	case bounded.IsTooLarge(err):
+		return "", fmt.Errorf("read %s: it is larger than %d MiB", path, maxFile>>20)
 	case err != nil:
 		return "", fmt.Errorf("read %s: %w", path, err)
-	case len(data) > maxFile:
-		return "", fmt.Errorf("read %s: it is larger than %d MiB", path, maxFile>>20)
 	}
 	return string(data), nil
 }

@@ -9,7 +9,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/settle-cm/settle/cmd/internal/bounded"
+	"github.com/settle-cm/settle/providers/bounded"
 )
 
 // findListAbove returns the nearest .recipients file in a parent directory of dir, or "". place is a digest of where dir

@@ -12,8 +12,8 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/settle-cm/settle/cmd/internal/bounded"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/providers/bounded"
 )
 
 // editorGrace is how long the editor has to exit after settle is interrupted.

@@ -7,8 +7,8 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/settle-cm/settle/cmd/internal/bounded"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/providers/bounded"
 	"github.com/settle-cm/settle/providers/replace"
 )
 

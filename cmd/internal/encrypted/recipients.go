@@ -12,8 +12,8 @@ import (
 	"filippo.io/age"
 	"filippo.io/age/agessh"
 
-	"github.com/settle-cm/settle/cmd/internal/bounded"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/providers/bounded"
 )
 
 // recipientsName is the name of a directory's list of public keys, and the suffix of a per-file list.

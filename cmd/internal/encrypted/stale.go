@@ -10,9 +10,9 @@ import (
 
 	"filippo.io/age"
 
-	"github.com/settle-cm/settle/cmd/internal/bounded"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/shelltext"
+	"github.com/settle-cm/settle/providers/bounded"
 )
 
 // listStanza is the type of the extra stanza (age header entry) in which settle stores a digest of all recipients. The

@@ -12,8 +12,8 @@ import (
 
 	"gopkg.in/yaml.v3"
 
-	"github.com/settle-cm/settle/cmd/internal/bounded"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/providers/bounded"
 )
 
 // include creates the manifest, or adds an item to its `include` list. If the edit breaks a valid manifest, include reverts

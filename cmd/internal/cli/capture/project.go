@@ -15,10 +15,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/settle-cm/settle/cmd/internal/bounded"
 	"github.com/settle-cm/settle/cmd/internal/encrypted"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
+	"github.com/settle-cm/settle/providers/bounded"
 	"github.com/settle-cm/settle/providers/files"
 	"github.com/settle-cm/settle/providers/replace"
 )

@@ -14,9 +14,9 @@ import (
 	"text/tabwriter"
 	"time"
 
-	"github.com/settle-cm/settle/cmd/internal/bounded"
 	"github.com/settle-cm/settle/cmd/internal/report/escape"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/providers/bounded"
 	"github.com/settle-cm/settle/providers/proc"
 	"github.com/settle-cm/settle/resources/provision"
 	"github.com/settle-cm/settle/resources/provision/contract"

@@ -5,8 +5,8 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/settle-cm/settle/cmd/internal/bounded"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/providers/bounded"
 )
 
 // This file keeps variables set by `no_log` tasks out of plan output.

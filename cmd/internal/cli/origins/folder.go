@@ -13,7 +13,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/settle-cm/settle/cmd/internal/bounded"
+	"github.com/settle-cm/settle/providers/bounded"
 )
 
 // definition is the file that marks a folder as a type.

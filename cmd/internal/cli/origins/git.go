@@ -10,9 +10,9 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/settle-cm/settle/cmd/internal/bounded"
 	"github.com/settle-cm/settle/cmd/internal/git"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/providers/bounded"
 )
 
 // repository reads files directly from git objects. Without a checkout, no hook or filter runs, and the bytes are the same

@@ -5,7 +5,7 @@ import (
 
 	"gopkg.in/yaml.v3"
 
-	"github.com/settle-cm/settle/cmd/internal/bounded"
+	"github.com/settle-cm/settle/providers/bounded"
 )
 
 // OriginsFile records where the types in its directory were copied from. Package cli/origins writes and validates it.

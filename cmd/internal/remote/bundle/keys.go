@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/settle-cm/settle/cmd/internal/bounded"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/providers/bounded"
 )
 
 // KeyKind is a kind of secret key. Its value is the name shown in messages.

@@ -12,8 +12,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/settle-cm/settle/cmd/internal/bounded"
 	"github.com/settle-cm/settle/cmd/internal/remote/site"
+	"github.com/settle-cm/settle/providers/bounded"
 )
 
 // This file caches the digest of the settle binary, because hashing it is a large share of a short command's time. The

@@ -16,11 +16,11 @@ import (
 	"sync"
 	"time"
 
-	"github.com/settle-cm/settle/cmd/internal/bounded"
 	"github.com/settle-cm/settle/cmd/internal/remote/spool"
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/shelltext"
+	"github.com/settle-cm/settle/providers/bounded"
 )
 
 // DistVariable is the environment variable that names a directory of release archives or binaries, for hosts on other platforms.

@@ -10,10 +10,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/settle-cm/settle/cmd/internal/bounded"
 	"github.com/settle-cm/settle/cmd/internal/remote/bundle"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/providers/bounded"
 )
 
 // Delegated is a resource with helper_on: controller.

@@ -7,8 +7,8 @@ import (
 	"encoding/hex"
 	"path/filepath"
 
-	"github.com/settle-cm/settle/cmd/internal/bounded"
 	"github.com/settle-cm/settle/cmd/internal/remote/bundle"
+	"github.com/settle-cm/settle/providers/bounded"
 )
 
 // seedExtension distinguishes a Choria seed from a public key or a SHA-256 sum, which have 64 hex digits too.

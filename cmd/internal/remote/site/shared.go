@@ -6,7 +6,7 @@ import (
 
 	"gopkg.in/yaml.v3"
 
-	"github.com/settle-cm/settle/cmd/internal/bounded"
+	"github.com/settle-cm/settle/providers/bounded"
 )
 
 func (s *Site) listPruningFiles() (paths []string) {

@@ -6,10 +6,10 @@ import (
 	"os"
 	"slices"
 
-	"github.com/settle-cm/settle/cmd/internal/bounded"
 	"github.com/settle-cm/settle/cmd/internal/redact"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
 	"github.com/settle-cm/settle/cmd/internal/runinfo"
+	"github.com/settle-cm/settle/providers/bounded"
 	"github.com/settle-cm/settle/providers/replace"
 )
 

@@ -8,7 +8,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/settle-cm/settle/cmd/internal/bounded"
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/config"
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/machine"
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/release"
@@ -16,6 +15,7 @@ import (
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/source"
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/status"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/providers/bounded"
 )
 
 // refusal is a release that must not be taken up, with its version.

@@ -21,8 +21,8 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nkeys"
 
-	"github.com/settle-cm/settle/cmd/internal/bounded"
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/source"
+	"github.com/settle-cm/settle/providers/bounded"
 )
 
 // Context is a NATS context file (ADR-21), as the nats command keeps them.

@@ -13,11 +13,11 @@ import (
 
 	"gopkg.in/yaml.v3"
 
-	"github.com/settle-cm/settle/cmd/internal/bounded"
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/release"
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/source"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/spelling"
+	"github.com/settle-cm/settle/providers/bounded"
 )
 
 // Config is what fleet.yaml says. Paths are absolute.

@@ -13,8 +13,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/settle-cm/settle/cmd/internal/bounded"
 	"github.com/settle-cm/settle/cmd/internal/remote/bundle"
+	"github.com/settle-cm/settle/providers/bounded"
 )
 
 // userPart matches the credentials in a URL or in a list of NATS addresses.

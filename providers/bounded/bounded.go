@@ -1,5 +1,5 @@
 // Package bounded reads user-supplied files and program output with a size limit, because either may exceed the available
-// memory or never end. Packages throughout cmd use it in place of os.ReadFile and exec.Cmd.Output. Start with [ReadFile]
+// memory or never end. Use it in place of os.ReadFile and exec.Cmd.Output. Start with [ReadFile]
 // and [Output].
 package bounded
 
