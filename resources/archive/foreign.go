@@ -20,7 +20,7 @@ import (
 const stampLen = 8
 
 func stamp(name string, info fs.FileInfo) string {
-	return fingerprint(fmt.Sprintf("%s\x00%d\x00%d", name, info.Size(), info.ModTime().UnixNano()))[:stampLen]
+	return fingerprint(kit.FormatStamp(name, info))[:stampLen]
 }
 
 // stampFiles returns the concatenated stamps of the files that were just unpacked. It does so whatever `backup` says,

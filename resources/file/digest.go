@@ -10,6 +10,7 @@ import (
 	"os"
 
 	"github.com/settle-cm/settle/model/disk"
+	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
 // Sums are keyed and include the path. Without the key a reader of the journal
@@ -68,7 +69,7 @@ func (f *file) stampFile(key []byte, path string) string {
 	if err != nil {
 		return ""
 	}
-	return f.sumText(key, sumStamp, fmt.Sprintf("%s\x00%d\x00%d", path, info.Size(), info.ModTime().UnixNano()))
+	return f.sumText(key, sumStamp, kit.FormatStamp(path, info))
 }
 
 // sumDeclared returns the sum of the declared content, target or tree, and which

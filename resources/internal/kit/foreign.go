@@ -2,6 +2,7 @@ package kit
 
 import (
 	"fmt"
+	"io/fs"
 	"path/filepath"
 
 	"github.com/settle-cm/settle/model"
@@ -52,4 +53,10 @@ func (e *Env) copyEach(paths []string, effect *model.Effect) error {
 	}
 	effect.Output += "\n"
 	return nil
+}
+
+// FormatStamp returns the text that is hashed to detect a change of a file without reading the file: its name, size and
+// modification time. States store such hashes, so the format must not change.
+func FormatStamp(name string, info fs.FileInfo) string {
+	return fmt.Sprintf("%s\x00%d\x00%d", name, info.Size(), info.ModTime().UnixNano())
 }
