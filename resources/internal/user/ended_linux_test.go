@@ -2,7 +2,7 @@ package user_test
 
 import "testing"
 
-// testEndedAccess applies manifests without `prune`. It needs the sudo and sshd that testServer has installed.
+// testEndedAccess applies manifests without `prune`. It needs the sudo, sshd and cron that testServer has installed.
 func (m box) testEndedAccess(t *testing.T) {
 	m.install(t, "dbus libpam-systemd")
 	m.Shell(t, "systemctl start dbus systemd-logind")
