@@ -21,15 +21,15 @@ func (r *run) findConflict() (id string, hasConflict bool) {
 	return "", r.state.recovery != nil || r.hasUnfinishedUndo() // the run would first do that work in this checkout
 }
 
-// admitTurn repeats findConflict before a turn, because a pattern may have added commands to the selection. On a conflict it
-// fails the call, and reports false.
-func (r *run) admitTurn() bool {
+// admitSelection repeats findConflict before a selection, because a pattern may have added commands to the run. On a
+// conflict it fails the call, and reports false.
+func (r *run) admitSelection() bool {
 	if !r.leavesState {
 		return true
 	}
 	id, _ := r.findConflict() // a conflict without an id concerns the whole run, which was admitted
 	if id != "" {
-		r.turns.FailName(errors.New(id + " could disturb the work that another checkout has left; " +
+		r.named.FailName(errors.New(id + " could disturb the work that another checkout has left; " +
 			"finish that work in its own directory first"))
 	}
 	return id == ""

@@ -32,15 +32,16 @@ func newPositionKey(s *schedule.Schedule, n int) positionKey {
 	return key
 }
 
-// add numbers the resources of one walk. decisions has a result for each node of s.Manifest. The ids in tail come last.
-func (p *positions) add(s *schedule.Schedule, decisions []model.Result, tail map[string]bool) {
+// add numbers the resources of one walk. decisions has a result for each node of s.Manifest. The ids in concurrent
+// come last.
+func (p *positions) add(s *schedule.Schedule, decisions []model.Result, concurrent map[string]bool) {
 	if p.byKey == nil {
 		p.byKey = make(map[positionKey]position, len(decisions))
 	}
 	plan := &model.Plan{Manifest: s.Manifest, Done: s.Input.Done, Later: s.ListLater()}
 	var early, late []int
 	for _, n := range engine.ListOrder(plan) {
-		if tail[s.Manifest.Resources[n].ID()] {
+		if concurrent[s.Manifest.Resources[n].ID()] {
 			late = append(late, n)
 		} else {
 			early = append(early, n)

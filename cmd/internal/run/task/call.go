@@ -1,9 +1,9 @@
 // Package task has the rules by which settle task differs from a run with --only. The rules for rollbacks and holds are in
-// task.go of the packages scope and supervisor. Package run calls this package; start reading at [Turns].
+// task.go of the packages scope and supervisor. Package run calls this package; start reading at [Selections].
 //
-// settle task is one run with one turn for each name. A turn walks that name and its dependencies, as --only would, so a
-// resource may run in several turns: `test clean build` builds twice. The lock, the health checks, the holds and the undo
-// record belong to the whole run, whose selection is that of all names.
+// settle task is one run with one selection for each name. A selection has that name and its dependencies, as with
+// --only, so a resource may run in several selections: `test clean build` builds twice. The lock, the health checks,
+// the holds and the undo record belong to the whole run, whose model.Selection has all names.
 package task
 
 import (
@@ -22,9 +22,9 @@ type Call struct {
 	Parallel    int  // the value of --parallel, or 0
 	HasTerminal bool // interactive commands get settle's terminal
 
-	// The run sets these; see lock.go.
+	// The run sets these; see concurrent.go.
 	IsUnlocked atomic.Bool // the call goes on without the lock; the signal handler reads it too
-	Server     string      // the id of the server, once its turn has begun
+	Server     string      // the id of the server, once it is selected
 	Blocker    string      // the id of a resource for which the call needs the lock, or ""
 
 	// FindLoss returns why the redirected output so far has not arrived whole. It is nil if standard output is a log.
@@ -33,9 +33,9 @@ type Call struct {
 
 	forcesLast bool // the last name has words after --
 
-	typed []string        // the ids and the patterns on the command line
-	turns []turn          // see steps.go
-	named map[string]bool // see IsNamed
+	typed      []string        // the ids and the patterns on the command line
+	selections []selection     // see steps.go
+	named      map[string]bool // see IsNamed
 
 	hasUndo map[string]bool // see HasUndoCommand
 }

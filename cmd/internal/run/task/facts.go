@@ -9,7 +9,7 @@ import (
 
 // forgetFacts discards the values of the facts that the last of items and its dependencies use, so that they are read again.
 // An earlier name may have changed them, as in `bump publish`. Only a load without the values shows which facts these are.
-func (s *Turns) forgetFacts(ctx context.Context, items []*item) {
+func (s *Selections) forgetFacts(ctx context.Context, items []*item) {
 	if !s.run.Project.Facts.HasRead() {
 		return
 	}
@@ -29,6 +29,6 @@ func (s *Turns) forgetFacts(ctx context.Context, items []*item) {
 }
 
 // usesChangedFact reports whether a resource uses a fact whose value has changed since the resource last ran.
-func (s *Turns) usesChangedFact(id string) bool {
+func (s *Selections) usesChangedFact(id string) bool {
 	return slices.ContainsFunc(s.usedFacts[id], func(fact string) bool { return s.ranWith[id][fact].Text != s.run.Project.Facts.Readings[fact].Text })
 }

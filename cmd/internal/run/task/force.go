@@ -10,15 +10,12 @@ import (
 // ForcesAny reports whether --force or the words after -- force a name.
 func (c *Call) ForcesAny() bool { return c.Force || c.forcesLast }
 
-// isForced reports whether the current turn forces its names.
-func (s *Turns) isForced() bool { return s.call.Force || s.call.forcesLast && !s.HasNext() }
+// isForced reports whether the current selection forces its names.
+func (s *Selections) isForced() bool { return s.call.Force || s.call.forcesLast && !s.HasNext() }
 
 // oweForced wraps act so that a forced `refreshonly` command is owed a refresh until it succeeds. Nothing else would make an
 // apply retry it. The record follows the check, because a refresh would override the guards.
-func (s *Turns) oweForced(act engine.Act) engine.Act {
-	if !s.isForced() || s.run.Journal == nil {
-		return act
-	}
+func (s *Selections) oweForced(act engine.Act) engine.Act {
 	return func(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {
 		o, rest := act(ctx, t)
 		isForced := t.Resource.Footprint.IsRefreshOnly && t.Ask.Refresh != model.Yes && s.isMember(t.ID)

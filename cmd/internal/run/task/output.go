@@ -12,7 +12,7 @@ import (
 // a deployment, through `tries` or in the next call. The journal marks that success, because the next call would
 // otherwise skip the command, write an empty file, and go on.
 
-// HasUndoCommand reports whether a command of the turns so far has an `undo` command.
+// HasUndoCommand reports whether a command of the selections so far has an `undo` command.
 func (c *Call) HasUndoCommand(id string) bool { return c.hasUndo[id] }
 
 func (c *Call) addUndoCommands(m *model.Manifest) {
@@ -41,7 +41,7 @@ const afterLoss = "the redirected output of an earlier command is not whole"
 
 // stopAfterLoss wraps act so that only closers start after redirected output was lost. Another command might delete
 // what that output was meant to save.
-func (s *Turns) stopAfterLoss(act engine.Act) engine.Act {
+func (s *Selections) stopAfterLoss(act engine.Act) engine.Act {
 	return func(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {
 		if s.call.MayGoOn() || t.Resource.IsCloser() {
 			return act(ctx, t)
@@ -52,10 +52,7 @@ func (s *Turns) stopAfterLoss(act engine.Act) engine.Act {
 
 // trackLoss wraps act so that a named command records whether its redirected output was lost. If such a command is not
 // due, the call fails.
-func (s *Turns) trackLoss(act engine.Act) engine.Act {
-	if s.call.FindLoss == nil {
-		return act
-	}
+func (s *Selections) trackLoss(act engine.Act) engine.Act {
 	return func(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {
 		o, rest := act(ctx, t)
 		switch {

@@ -7,18 +7,15 @@ import (
 	"github.com/settle-cm/settle/model/engine"
 )
 
-// This file has the rules of --dry-run, which plans each turn.
+// This file has the rules of --dry-run, which plans each selection.
 
 // hasRun reports whether a resource has acted or, in a plan, is due.
 func hasRun(o *model.Result) bool { return o.Acted || o.Status.IsDue() }
 
-// doubtAfterEarlierTurns wraps act so that a plan treats a due command of an earlier turn like a due dependency: it may change
-// what guards, `inputs` and facts will find.
-func (s *Turns) doubtAfterEarlierTurns(act engine.Act) engine.Act {
+// doubtAfterEarlierNames wraps act so that a plan treats a due command of an earlier selection like a due dependency:
+// it may change what guards, `inputs` and facts will find.
+func (s *Selections) doubtAfterEarlierNames(act engine.Act) engine.Act {
 	earlier := s.pending
-	if earlier == "" {
-		return act
-	}
 	return func(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {
 		if t.Follows = true; t.Upstream == "" {
 			t.Upstream = earlier

@@ -6,7 +6,7 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// This file keeps the order of the entries under `tasks` when a call runs without the lock; see lock.go.
+// This file keeps the order of the entries under `tasks` when a call runs without the lock; see concurrent.go.
 
 // markListedEarlier marks each item that a group under `tasks` lists before an item which starts under the lock. A
 // marked item cannot start after the lock is released. The result is by index of the resource.

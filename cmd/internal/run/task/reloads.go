@@ -20,13 +20,13 @@ type reloadPlan struct {
 // reload is a reload of a selected deployment.
 type reload struct {
 	id       string
-	earliest int      // the first turn that may run it
+	earliest int      // the first selection that may run it
 	upstream []string // the ids of its direct dependencies
 	openers  []string // the ids of the openers of the pairs that it is inside
 }
 
-// turnRange has the first and the last turn that select a resource.
-type turnRange struct{ first, last int }
+// selectionRange has the first and the last selection that select a resource.
+type selectionRange struct{ first, last int }
 
 // ListReloads returns model.Selection.Reloads for the whole call. Call ExpandSteps first.
 func (c *Call) ListReloads(whole *model.Manifest) map[string]bool {
@@ -43,20 +43,20 @@ func isReload(r model.Resource) bool {
 }
 
 // planReloads finds the reloads of the call. A reload waits for the last name that selects it, and until each of its
-// selected dependencies has had a turn. If it requires an unselected resource, it stays owed.
+// selected dependencies has been walked. If it requires an unselected resource, it stays owed.
 func (c *Call) planReloads(whole *model.Manifest) reloadPlan {
 	plan := reloadPlan{whole: whole}
 	if !slices.ContainsFunc(whole.Resources, isReload) {
 		return plan
 	}
-	turns, openers, isPlanned := c.mapTurns(whole), mapOpeners(whole), map[int]bool{}
+	selections, openers, isPlanned := c.mapSelections(whole), mapOpeners(whole), map[int]bool{}
 	follows := func(e model.Edge) bool {
-		_, isSelected := turns[e.On]
+		_, isSelected := selections[e.On]
 		isDeployment := whole.Resources[e.On].HasUndoCommand() || isPlanned[e.On]
 		return e.Refresh && isSelected && isDeployment
 	}
 	isMissing := func(e model.Edge) bool {
-		_, isSelected := turns[e.On]
+		_, isSelected := selections[e.On]
 		return !isSelected && !e.Refresh && !whole.Resources[e.On].IsDisabled()
 	}
 	for _, n := range whole.Order {
@@ -64,47 +64,48 @@ func (c *Call) planReloads(whole *model.Manifest) reloadPlan {
 		if !isReload(*r) || !slices.ContainsFunc(r.Upstream, follows) || slices.ContainsFunc(r.Upstream, isMissing) {
 			continue
 		}
-		planned := reload{id: r.ID(), earliest: turns[n].last, openers: openers[r.ID()]}
+		planned := reload{id: r.ID(), earliest: selections[n].last, openers: openers[r.ID()]}
 		for _, e := range r.Upstream {
-			planned.earliest = max(planned.earliest, turns[e.On].first)
+			planned.earliest = max(planned.earliest, selections[e.On].first)
 			planned.upstream = append(planned.upstream, whole.Resources[e.On].ID())
 		}
-		turns[n], isPlanned[n] = turnRange{planned.earliest, planned.earliest}, true
+		selections[n], isPlanned[n] = selectionRange{planned.earliest, planned.earliest}, true
 		plan.reloads = append(plan.reloads, planned)
 	}
 	return plan
 }
 
-// mapTurns returns the turns of each resource that the names select, by its index in whole. It selects only once, because
-// a call may have thousands of names.
-func (c *Call) mapTurns(whole *model.Manifest) map[int]turnRange {
+// mapSelections returns the selections of each resource that the names select, by its index in whole. It selects only
+// once, because a call may have thousands of names.
+func (c *Call) mapSelections(whole *model.Manifest) map[int]selectionRange {
 	named := map[string][]int{}
-	for i, t := range c.turns {
+	for i, t := range c.selections {
 		for _, id := range t.names {
 			named[id] = append(named[id], i)
 		}
 	}
-	turns, selected := map[int]turnRange{}, model.Selection{Only: listNames(c.turns)}.Select(whole).ListIDs()
-	widen := func(n int, by turnRange) {
-		if known, isKnown := turns[n]; isKnown {
-			by = turnRange{min(known.first, by.first), max(known.last, by.last)}
+	selections := map[int]selectionRange{}
+	selected := model.Selection{Only: listNames(c.selections)}.Select(whole).ListIDs()
+	widen := func(n int, by selectionRange) {
+		if known, isKnown := selections[n]; isKnown {
+			by = selectionRange{min(known.first, by.first), max(known.last, by.last)}
 		}
 		if selected[whole.Resources[n].ID()] {
-			turns[n] = by
+			selections[n] = by
 		}
 	}
 	for _, n := range slices.Backward(whole.Order) {
 		r := &whole.Resources[n]
 		if at := named[r.ID()]; at != nil {
-			widen(n, turnRange{at[0], at[len(at)-1]})
+			widen(n, selectionRange{at[0], at[len(at)-1]})
 		}
-		if own, isSelected := turns[n]; isSelected && !r.IsCloser() {
+		if own, isSelected := selections[n]; isSelected && !r.IsCloser() {
 			for _, e := range r.Upstream {
 				widen(e.On, own)
 			}
 		}
 	}
-	return turns
+	return selections
 }
 
 // mapOpeners returns the ids of the openers by the id of each resource inside their pairs.
@@ -120,8 +121,8 @@ func mapOpeners(whole *model.Manifest) map[string][]string {
 	return openers
 }
 
-// selectTurn returns the resources of the current turn: its names, their dependencies, and the reloads.
-func (s *Turns) selectTurn() *model.Manifest {
+// selectCurrent returns the resources of the current selection: its names, their dependencies, and the reloads.
+func (s *Selections) selectCurrent() *model.Manifest {
 	selectNames := func() *model.Manifest {
 		return model.Selection{Only: s.names, Reloads: s.reloads}.Select(s.run.Project.Whole)
 	}
@@ -132,8 +133,9 @@ func (s *Turns) selectTurn() *model.Manifest {
 	return m
 }
 
-// addReloads adds the reloads that depend on a resource of m to the current turn, and reports whether there are any.
-func (s *Turns) addReloads(m *model.Manifest) (hasAdded bool) {
+// addReloads adds the reloads that depend on a resource of m to the current selection, and reports whether there are
+// any.
+func (s *Selections) addReloads(m *model.Manifest) (hasAdded bool) {
 	if s.plan.whole != s.run.Project.Whole {
 		s.plan = s.call.planReloads(s.run.Project.Whole)
 		s.selectPlanned()
@@ -154,7 +156,7 @@ func (s *Turns) addReloads(m *model.Manifest) (hasAdded bool) {
 }
 
 // selectPlanned extends the run's selection with the reloads that appeared when the manifest was loaded again.
-func (s *Turns) selectPlanned() {
+func (s *Selections) selectPlanned() {
 	all := map[string]bool{}
 	maps.Copy(all, s.run.Selection.Reloads)
 	for _, r := range s.plan.reloads {

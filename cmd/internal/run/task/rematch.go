@@ -10,47 +10,49 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// An earlier turn may create a file or change a fact, and so change a `for_each` or a `when`. Each item is therefore expanded
-// again when the call reaches it.
+// An earlier selection may create a file or change a fact, and so change a `for_each` or a `when`. Each item is
+// therefore expanded again when the call reaches it.
 
-// expandAgain loads the manifest again, and replaces the turns of the outermost item that begins with the current turn.
-func (s *Turns) expandAgain(ctx context.Context) error {
-	turns, p := s.call.turns, s.run.Project
-	items, previous := turns[s.index].items, turns[s.index-1].items
+// expandAgain loads the manifest again, and replaces the selections of the outermost item that begins with the
+// current selection.
+func (s *Selections) expandAgain(ctx context.Context) error {
+	selections, p := s.call.selections, s.run.Project
+	items, previous := selections[s.index].items, selections[s.index-1].items
 	shared := 0
 	for shared < min(len(items), len(previous)) && items[shared] == previous[shared] {
 		shared++
 	}
 	items = items[:min(shared+1, len(items))]
 	reached, end := items[len(items)-1], s.index
-	for end < len(turns) && slices.Contains(turns[end].items, reached) {
+	for end < len(selections) && slices.Contains(selections[end].items, reached) {
 		end++
 	}
 	s.forgetFacts(ctx, items)
 	fresh, err := s.expandWithFacts(ctx, items)
 	// An item without * can use the last valid load, as in `clean build` if clean deletes a directory that the manifest lists.
-	if err != nil && slices.ContainsFunc(turns[s.index].items, isPattern) {
+	if err != nil && slices.ContainsFunc(selections[s.index].items, isPattern) {
 		return err
 	}
-	if names := listNames(fresh); !slices.Equal(names, listNames(turns[s.index:end])) {
+	if names := listNames(fresh); !slices.Equal(names, listNames(selections[s.index:end])) {
 		s.selectAlso(names)
 	}
-	s.call.turns = slices.Replace(turns, s.index, end, fresh...)
+	s.call.selections = slices.Replace(selections, s.index, end, fresh...)
 	s.plan = reloadPlan{}
 	return findUnrunnable(p.Whole, fresh[0])
 }
 
 func isPattern(it *item) bool { return strings.Contains(it.Text, "*") }
 
-// expandWithFacts loads the manifest, reads the facts on which the turns of the last of items depend, and returns these turns. If
-// a load fails, it also returns the error, and the turns are those of the last valid load.
-func (s *Turns) expandWithFacts(ctx context.Context, items []*item) ([]turn, error) {
+// expandWithFacts loads the manifest, reads the facts on which the selections of the last of items depend, and
+// returns these selections. If a load fails, it also returns the error, and the selections are those of the last
+// valid load.
+func (s *Selections) expandWithFacts(ctx context.Context, items []*item) ([]selection, error) {
 	p := s.run.Project
 	for {
 		err := s.run.LoadAgain(ctx) // also discards what types have cached
-		turns := expand(p.Whole, matchIn(p.Whole, items))
+		selections := expand(p.Whole, matchIn(p.Whole, items))
 		var awaited []string
-		for _, t := range turns {
+		for _, t := range selections {
 			for _, id := range t.names {
 				if r := find(p.Whole, id); r != nil && (hasSteps(r) || len(t.items) > 1) {
 					awaited = append(awaited, listAwaitedFacts(p.Whole, r)...)
@@ -58,11 +60,11 @@ func (s *Turns) expandWithFacts(ctx context.Context, items []*item) ([]turn, err
 			}
 		}
 		if err != nil || awaited == nil {
-			return turns, err
+			return selections, err
 		}
-		s.selectAlso(listNames(turns)) // requests the facts
+		s.selectAlso(listNames(selections)) // requests the facts
 		if !p.Facts.Read(ctx, awaited, s.results) {
-			return turns, nil
+			return selections, nil
 		}
 	}
 }
@@ -74,15 +76,16 @@ func matchIn(m *model.Manifest, items []*item) []*item {
 		last.Step = group.Footprint.Steps[last.index]
 	}
 	if last.group == "" && isPattern(&last) {
-		if step := selectTyped(m, last.Text); step.Text != "" { // without a match, the turn says that its commands are gone
+		// Without a match, the selection says that its commands are gone.
+		if step := selectTyped(m, last.Text); step.Text != "" {
 			last.Step = step
 		}
 	}
 	return slices.Concat(items[:len(items)-1], []*item{&last})
 }
 
-// findUnrunnable returns an error if a walk of the turn would pass without running one of its steps.
-func findUnrunnable(m *model.Manifest, t turn) error {
+// findUnrunnable returns an error if a walk of the selection would pass without running one of its steps.
+func findUnrunnable(m *model.Manifest, t selection) error {
 	if t.isEmpty {
 		return nil
 	}
@@ -98,21 +101,21 @@ func findUnrunnable(m *model.Manifest, t turn) error {
 }
 
 // selectAlso adds resources to the selection of the run.
-func (s *Turns) selectAlso(ids []string) {
+func (s *Selections) selectAlso(ids []string) {
 	p := s.run.Project
 	s.run.Selection.Only = slices.Concat(s.run.Selection.Only, ids)
 	p.Manifest = p.Facts.Reselect(p.Whole, p.Manifest, p.Whole, s.run.Selection, nil)
 }
 
-// FailName reports err as the failure of the name on the command line that the current turn belongs to.
-func (s *Turns) FailName(err error) {
-	id := s.call.turns[s.index].items[0].IDs[0]
+// FailName reports err as the failure of the name on the command line that the current selection belongs to.
+func (s *Selections) FailName(err error) {
+	id := s.call.selections[s.index].items[0].IDs[0]
 	s.selectAlso([]string{id})
 	s.results[id] = model.Result{ID: id, Status: model.Failed, Reason: err.Error()}
 }
 
 // explainEmpty says that the pattern of t matches nothing.
-func (s *Turns) explainEmpty(t turn) {
+func (s *Selections) explainEmpty(t selection) {
 	it := t.items[len(t.items)-1]
 	line := strings.TrimPrefix(it.group, "exec#") + ": the step " + it.Text + " matches no command"
 	if s.pending != "" {
@@ -122,7 +125,7 @@ func (s *Turns) explainEmpty(t turn) {
 }
 
 // rememberTyped adds the names on the command line to s.reportable, so that FailName has a row even if a later load lacks them.
-func (s *Turns) rememberTyped() {
+func (s *Selections) rememberTyped() {
 	for _, id := range s.call.typed {
 		if r := find(s.run.Project.Whole, selectTyped(s.run.Project.Whole, id).IDs[0]); r != nil {
 			s.reportable = append(s.reportable, *r)
@@ -131,7 +134,7 @@ func (s *Turns) rememberTyped() {
 }
 
 // keepRemovedForReport adds the commands to the selection that have run or failed, but that a later load lacks.
-func (s *Turns) keepRemovedForReport() {
+func (s *Selections) keepRemovedForReport() {
 	m := *s.run.Project.Manifest
 	ids := m.ListIDs()
 	m.Resources, m.Order = slices.Clip(m.Resources), slices.Clip(m.Order)

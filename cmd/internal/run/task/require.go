@@ -68,8 +68,8 @@ func newProblem(r *model.Resource, message, suggestion string) model.Problem {
 	return model.Problem{Pos: r.Pos, ID: r.ID(), Property: "require", Advice: model.Advice{Message: message, Suggestion: suggestion}}
 }
 
-// findSwapsInTurns returns a problem for each selected command whose `require` runs against the listed order.
-func (c *Call) findSwapsInTurns(p *scope.Project) (problems model.Problems) {
+// findSwapsInSelections returns a problem for each selected command whose `require` runs against the listed order.
+func (c *Call) findSwapsInSelections(p *scope.Project) (problems model.Problems) {
 	if c == nil {
 		return newRunOrder(p.Manifest, nil).findSwaps()
 	}
@@ -77,16 +77,16 @@ func (c *Call) findSwapsInTurns(p *scope.Project) (problems model.Problems) {
 	if !slices.ContainsFunc(p.Manifest.Resources, listsSeveral) {
 		return nil // selecting each of many names takes long
 	}
-	for i, t := range c.turns {
+	for i, t := range c.selections {
 		if t.isEmpty {
 			continue
 		}
 		m := model.Selection{Only: t.names}.Select(p.Whole)
-		var tail map[string]bool
-		if i == len(c.turns)-1 {
-			tail = c.findTail(p.Whole, m, &model.Memory{})
+		var concurrent map[string]bool
+		if i == len(c.selections)-1 {
+			concurrent = c.findConcurrentPhase(p.Whole, m, &model.Memory{})
 		}
-		for _, problem := range newRunOrder(m, tail).findSwaps() {
+		for _, problem := range newRunOrder(m, concurrent).findSwaps() {
 			if !slices.ContainsFunc(problems, func(other model.Problem) bool { return other.ID == problem.ID }) {
 				problems = append(problems, problem)
 			}
@@ -108,14 +108,14 @@ func FindSwaps(whole *model.Manifest) (problems model.Problems) {
 	early, late := newRunOrder(whole, nil), newRunOrder(whole, concurrent)
 	for n := range whole.Resources {
 		r := &whole.Resources[n]
-		mayHaveTail := r.Footprint.IsGroup || r.Footprint.IsConcurrent
-		isCandidate := early.findSwap(r) != nil || mayHaveTail && late.findSwap(r) != nil
+		mayBeConcurrent := r.Footprint.IsGroup || r.Footprint.IsConcurrent
+		isCandidate := early.findSwap(r) != nil || mayBeConcurrent && late.findSwap(r) != nil
 		if !isCandidate {
 			continue
 		}
-		call := &Call{turns: []turn{{names: []string{r.ID()}}}}
-		m := model.Selection{Only: call.turns[0].names}.Select(whole)
-		if s := newRunOrder(m, call.findTail(whole, m, &model.Memory{})).findSwap(find(m, r.ID())); s != nil {
+		call := &Call{selections: []selection{{names: []string{r.ID()}}}}
+		m := model.Selection{Only: call.selections[0].names}.Select(whole)
+		if s := newRunOrder(m, call.findConcurrentPhase(whole, m, &model.Memory{})).findSwap(find(m, r.ID())); s != nil {
 			problems = append(problems, s.describe(r))
 		}
 	}
@@ -149,13 +149,13 @@ type runOrder struct {
 	last     []int // the resource itself, or the member of a group that runs last; -1 for a group without members
 }
 
-// newRunOrder returns the order of m. The commands in tail start last, and have no order among themselves.
-func newRunOrder(m *model.Manifest, tail map[string]bool) runOrder {
+// newRunOrder returns the order of m. The commands in concurrent start last, and have no order among themselves.
+func newRunOrder(m *model.Manifest, concurrent map[string]bool) runOrder {
 	o := runOrder{m: m, position: make([]int, len(m.Resources)), last: make([]int, len(m.Resources))}
 	for at, n := range m.Order {
 		r := &m.Resources[n]
 		o.position[n], o.last[n] = at, n
-		if tail[r.ID()] {
+		if concurrent[r.ID()] {
 			o.position[n] = len(m.Order)
 		}
 		if !r.Footprint.IsGroup {
@@ -174,7 +174,7 @@ func newRunOrder(m *model.Manifest, tail map[string]bool) runOrder {
 // swap has two items of one `require`: ahead runs first, although listed precedes it in the list.
 type swap struct {
 	listed, ahead *model.Resource
-	isInTail      bool     // listed is concurrent, and starts last
+	isConcurrent  bool     // listed is concurrent, and starts last
 	sorted        []string // the ids of all items, in the order in which they run
 }
 
@@ -200,7 +200,8 @@ func (o runOrder) findSwap(r *model.Resource) *swap {
 		for _, b := range items[i+1:] {
 			if o.position[a] > o.position[b] && !isNeeded[o.last[b]] && o.hasOrder(a, b) {
 				return &swap{
-					listed: &o.m.Resources[a], ahead: &o.m.Resources[b], isInTail: o.position[a] == len(o.m.Order), sorted: o.sortRequired(r),
+					listed: &o.m.Resources[a], ahead: &o.m.Resources[b],
+					isConcurrent: o.position[a] == len(o.m.Order), sorted: o.sortRequired(r),
 				}
 			}
 		}
@@ -241,7 +242,7 @@ func (o runOrder) markUpstream(marked map[int]bool, from int) {
 func (s *swap) describe(r *model.Resource) model.Problem {
 	listed, ahead := s.listed.ID(), s.ahead.ID()
 	reason := "require sets no order"
-	if s.isInTail {
+	if s.isConcurrent {
 		reason = "concurrent commands start last"
 	}
 	remedy := "add require: " + listed + " to " + ahead

@@ -7,8 +7,9 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// mergeTurns returns the result of a resource for the report, given its results in the earlier turns and in the latest turn.
-func mergeTurns(earlier, latest model.Result) model.Result {
+// mergeResults returns the result of a resource for the report, given its results in the earlier selections and in
+// the latest selection.
+func mergeResults(earlier, latest model.Result) model.Result {
 	merged := latest
 	switch {
 	case earlier.Status == model.NotReached:
@@ -32,15 +33,15 @@ func joinDistinct(a, b []string) []string {
 	return slices.Concat(a, slices.DeleteFunc(slices.Clone(b), func(text string) bool { return slices.Contains(a, text) }))
 }
 
-// ExplainIdle returns why no command of the finished turn's name has run, or "".
-func (s *Turns) ExplainIdle(results []model.Result) string {
-	if s.HasTail() && s.beforeTail == nil {
+// explainIdle returns why no command of the finished selection's name has run, or "".
+func (s *Selections) explainIdle(results []model.Result) string {
+	if s.HasConcurrentPhase() && s.underLock == nil {
 		return ""
 	}
 	var named *model.Resource
 	reason, mayForce := "", false
-	for n := range s.Manifest.Resources {
-		command, o := &s.Manifest.Resources[n], &results[n]
+	for n := range s.manifest.Resources {
+		command, o := &s.manifest.Resources[n], &results[n]
 		if command.ID() == s.names[0] {
 			named, reason = command, o.Reason
 		}
@@ -52,7 +53,7 @@ func (s *Turns) ExplainIdle(results []model.Result) string {
 		}
 		mayForce = mayForce || !s.isForced() && isForceable(command, o)
 	}
-	if len(s.Manifest.Resources) == 0 {
+	if len(s.manifest.Resources) == 0 {
 		return strings.TrimPrefix(s.names[0], "exec#") + " did not run: it no longer exists after an earlier command"
 	}
 	if named == nil { // a fact has replaced it by several commands
@@ -61,8 +62,9 @@ func (s *Turns) ExplainIdle(results []model.Result) string {
 	return s.describeIdle(named, reason, mayForce)
 }
 
-// describeIdle returns the line for a turn in which no command has run. named is the turn's first name, and reason its own.
-func (s *Turns) describeIdle(named *model.Resource, reason string, mayForce bool) string {
+// describeIdle returns the line for a selection in which no command has run. named is the selection's first name, and
+// reason its own.
+func (s *Selections) describeIdle(named *model.Resource, reason string, mayForce bool) string {
 	subject := named.Name
 	switch {
 	case len(s.names) > 1:

@@ -9,10 +9,7 @@ import (
 
 // passStdin wraps act so that the named commands of settle task inherit settle's standard input. Dependencies and guards
 // do not inherit it, because they could consume the input before the named command starts.
-func (s *Turns) passStdin(act engine.Act) engine.Act {
-	if !s.call.PassesStdin {
-		return s.offerTerminal(act)
-	}
+func (s *Selections) passStdin(act engine.Act) engine.Act {
 	return func(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {
 		o, rest := act(ctx, t)
 		if rest == nil || !s.call.IsNamed(t.ID) {

@@ -9,8 +9,9 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// A group with `steps` is a saved command line. The group itself is never walked: a turn for each item replaces it.
-// This file expands the items into turns. Before the run, that gives the selection; rematch.go repeats it for each item.
+// A group with `steps` is a saved command line. The group itself is never walked: a selection for each item replaces
+// it. This file expands the items into selections. Before the run, that gives all the names; rematch.go repeats it
+// for each item.
 
 // item is a name on the command line, or an item of `steps`.
 type item struct {
@@ -20,21 +21,21 @@ type item struct {
 	index int    // in the steps of that group
 }
 
-// turn has the named commands of one walk. The commands that a pattern matches share a turn.
-type turn struct {
+// selection has the named commands of one walk. The commands that a pattern matches share a selection.
+type selection struct {
 	names   []string
 	items   []*item // the path from the command line down to the step that selects names
 	isEmpty bool    // a pattern matches nothing; names then has its group
 }
 
-// ExpandSteps sets the turns, and returns all their names. Call it after the early facts are read, which may turn a group off, or
-// add matches to a pattern.
+// ExpandSteps sets the selections, and returns all their names. Call it after the early facts are read, which may
+// selection a group off, or add matches to a pattern.
 func (c *Call) ExpandSteps(m *model.Manifest) []string {
-	c.turns, c.named = nil, map[string]bool{}
+	c.selections, c.named = nil, map[string]bool{}
 	for _, id := range c.typed {
-		c.turns = append(c.turns, expand(m, []*item{{Step: selectTyped(m, id)}})...)
+		c.selections = append(c.selections, expand(m, []*item{{Step: selectTyped(m, id)}})...)
 	}
-	names := listNames(c.turns)
+	names := listNames(c.selections)
 	c.addNamed(listMembers(m, names))
 	return names
 }
@@ -49,19 +50,19 @@ func selectTyped(m *model.Manifest, id string) model.Step {
 	return model.Step{IDs: []string{id}}
 }
 
-func listNames(turns []turn) (names []string) {
-	for _, t := range turns {
+func listNames(selections []selection) (names []string) {
+	for _, t := range selections {
 		names = append(names, t.names...)
 	}
 	return names
 }
 
-// expand returns the turns of the last of items. Its commands share a turn, and its groups with `steps` follow. A pattern skips
-// its disabled matches, unless it has no other match.
-func expand(m *model.Manifest, items []*item) (turns []turn) {
+// expand returns the selections of the last of items. Its commands share a selection, and its groups with `steps`
+// follow. A pattern skips its disabled matches, unless it has no other match.
+func expand(m *model.Manifest, items []*item) (selections []selection) {
 	last := items[len(items)-1]
 	if len(last.IDs) == 0 {
-		return []turn{{names: []string{last.group}, items: items, isEmpty: true}}
+		return []selection{{names: []string{last.group}, items: items, isEmpty: true}}
 	}
 	var commands []string
 	for _, id := range last.IDs {
@@ -71,17 +72,17 @@ func expand(m *model.Manifest, items []*item) (turns []turn) {
 			commands = append(commands, id)
 		default:
 			for i, step := range r.Footprint.Steps {
-				turns = append(turns, expand(m, slices.Concat(items, []*item{{Step: step, group: id, index: i}}))...)
+				selections = append(selections, expand(m, slices.Concat(items, []*item{{Step: step, group: id, index: i}}))...)
 			}
 		}
 	}
 	switch {
 	case commands != nil:
-		return slices.Insert(turns, 0, turn{names: commands, items: items})
-	case turns == nil: // this turn runs nothing, and says why
-		return []turn{{names: last.IDs[:1], items: items}}
+		return slices.Insert(selections, 0, selection{names: commands, items: items})
+	case selections == nil: // this selection runs nothing, and says why
+		return []selection{{names: last.IDs[:1], items: items}}
 	}
-	return turns
+	return selections
 }
 
 func hasSteps(r *model.Resource) bool { return r.Footprint.Steps != nil }
@@ -111,7 +112,8 @@ func isWaiting(r *model.Resource) bool {
 	return waits
 }
 
-// admitSteps refuses a selected group with `steps` that no turns have replaced. A walk would ignore the order of its items.
+// admitSteps refuses a selected group with `steps` that no selections have replaced. A walk would ignore the order of
+// its items.
 func (c *Call) admitSteps(m *model.Manifest, group *model.Resource) *exit.Refusal {
 	switch {
 	case c == nil:

@@ -11,13 +11,10 @@ import (
 
 // offerTerminal wraps act so that each command which runs alone can read settle's terminal. The commands of a role are written
 // to run unattended, and get none. Neither does a call in the background, because a read would stop it.
-func (s *Turns) offerTerminal(act engine.Act) engine.Act {
-	if !s.call.HasTerminal {
-		return act
-	}
+func (s *Selections) offerTerminal(act engine.Act) engine.Act {
 	var mayOverlap map[string]bool
 	if cmp.Or(s.call.Parallel, s.run.Project.Whole.Parallel) > 1 {
-		mayOverlap = findUnordered(s.Manifest)
+		mayOverlap = findUnordered(s.manifest)
 	}
 	return func(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {
 		o, rest := act(ctx, t)

@@ -8,14 +8,15 @@ import (
 	"github.com/settle-cm/settle/model/engine"
 )
 
-// This file has the rules for the concurrent commands that one turn starts at the same time.
+// This file has the rules for the concurrent commands that one selection starts at the same time.
 
-// StartsTogether reports whether the turn runs without the lock, and starts several concurrent commands at once.
-func (s *Turns) StartsTogether() bool {
-	return s.call.IsUnlocked.Load() && s.call.Parallel == 0 && countConcurrent(s.Manifest, s.isMember) > 1
+// startsTogether reports whether the selection runs without the lock, and starts several concurrent commands at once.
+func (s *Selections) startsTogether() bool {
+	return s.call.IsUnlocked.Load() && s.call.Parallel == 0 && countConcurrent(s.manifest, s.isMember) > 1
 }
 
-// MayStartTogether reports whether any turn may start several concurrent commands at once. m is the selection of the call.
+// MayStartTogether reports whether any selection may start several concurrent commands at once. m has the resources
+// of the whole call.
 func (c *Call) MayStartTogether(m *model.Manifest) bool {
 	return c.Parallel == 0 && countConcurrent(m, c.IsNamed) > 1
 }
@@ -31,12 +32,9 @@ func countConcurrent(m *model.Manifest, counts func(id string) bool) (count int)
 
 // withholdTerminal wraps act so that commands which start together do not get the terminal. It prints a line for each that succeeds
 // before the last one, because the output of the others would hide that a watcher has ended.
-func (s *Turns) withholdTerminal(act engine.Act) engine.Act {
-	if !s.StartsTogether() {
-		return act
-	}
+func (s *Selections) withholdTerminal(act engine.Act) engine.Act {
 	var running atomic.Int64
-	running.Store(int64(countConcurrent(s.Manifest, s.isMember)))
+	running.Store(int64(countConcurrent(s.manifest, s.isMember)))
 	return func(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {
 		o, rest := act(ctx, t)
 		if rest == nil {

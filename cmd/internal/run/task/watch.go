@@ -11,9 +11,9 @@ import (
 // Display is the method Watch of run.Progress.
 type Display func(reported []model.Resource, done map[string]model.Result) engine.Watch
 
-// Watch returns the engine.Watch for a pass of a turn. passed has the results of its earlier passes.
-// The display has the resources of all turns, so that its indexes and its counts stay the same.
-func (s *Turns) Watch(walked []model.Resource, passed map[string]model.Result, show Display) engine.Watch {
+// watch returns the engine.Watch for a pass of a selection. passed has the results of its earlier passes.
+// The display has the resources of all selections, so that its indexes and its counts stay the same.
+func (s *Selections) watch(walked []model.Resource, passed map[string]model.Result, show Display) engine.Watch {
 	all := slices.Clone(s.run.Project.Manifest.Resources)
 	indexes := make(map[string]int, len(all))
 	for n := range all {
@@ -30,7 +30,7 @@ func (s *Turns) Watch(walked []model.Resource, passed map[string]model.Result, s
 	done := make(map[string]model.Result, len(all))
 	maps.Copy(done, s.results)
 	for id, o := range passed {
-		done[id] = mergeTurns(done[id], o)
+		done[id] = mergeResults(done[id], o)
 	}
 	return renumber(show(all, done), shownAs)
 }
