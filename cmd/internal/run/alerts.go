@@ -33,7 +33,7 @@ func (r *run) runAlerts(ctx context.Context) {
 
 // hasFinishedApply reports whether the run is an apply that has reached its end, and whose changes stay.
 func (r *run) hasFinishedApply() bool {
-	if r.Mode != mode.Apply || r.Task != nil {
+	if r.Mode != mode.Apply || r.scope.Rules.SkipsAlerts {
 		return false
 	}
 	return r.err == nil && !r.l.Report.IsUndone() && !r.awaitsReboot()

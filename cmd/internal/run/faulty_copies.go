@@ -13,7 +13,7 @@ import (
 // reportFaultyCopies marks an instance as unmet if its role is a copy from the catalogue that has a known fault. It
 // marks only the first selected instance of a role, because one update repairs them all.
 func (r *run) reportFaultyCopies() {
-	if r.Task != nil {
+	if r.scope.Rules.SkipsFaultyCopies {
 		return
 	}
 	seen := map[string]bool{}

@@ -20,7 +20,7 @@ func (j *Request) newLockHolder(ctx context.Context, l *scope.Project) journal.H
 	labels := maps.Clone(j.Labels)
 	j.EnvironSecrets.RedactData(&labels)
 	h := state.DescribeProcess(l.Report.Run, l.Report.Started, labels)
-	h.IsPartial, h.IsTask = !j.Selection.SelectsAll(), j.Task != nil
+	h.IsPartial, h.IsTask = !j.Selection.SelectsAll(), j.rules().IsTask
 	h.Dir, h.Group = l.Source.Dir, proc.OwnGroup()
 	h.InputPipe, h.OutputPipe = proc.IdentifyPipes()
 	if l.Guest != nil {

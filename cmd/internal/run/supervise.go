@@ -41,7 +41,7 @@ func (r *run) verifyAndUndo(ctx context.Context) {
 // manifest reloaded with these facts, or nil if it read none.
 func (r *run) readFactsOfChecks(ctx context.Context) (withFacts *model.Manifest) {
 	waits := func(c model.Check) bool { return c.Spec == nil }
-	isFiltered := !r.Selection.SelectsAll() && r.Task == nil
+	isFiltered := !r.Selection.SelectsAll() && !r.scope.Rules.VerifiesSelection
 	if r.Mode == mode.Plan || isFiltered || !slices.ContainsFunc(r.l.Whole.ListChecksAndAlerts(), waits) {
 		return nil
 	}

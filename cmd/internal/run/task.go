@@ -17,7 +17,7 @@ func (r *run) noteSelection() {
 			continue
 		}
 		r.l.Report.Warnings = append(r.l.Report.Warnings, note)
-		if r.Task != nil {
+		if r.scope.Rules.PrintsNotesFirst {
 			r.show.Insist(note)
 		}
 	}
@@ -26,7 +26,10 @@ func (r *run) noteSelection() {
 // showChecksAsCommands makes --dry-run say "would run" for a command with `unchanged: true` or `concurrent`, because the user
 // has asked what the call runs.
 func (r *run) showChecksAsCommands(rows []model.ResourceReport) {
-	for n := 0; r.Task != nil && r.Mode == mode.Plan && n < len(rows); n++ {
+	if !r.scope.Rules.ShowsChecksAsCommands || r.Mode != mode.Plan {
+		return
+	}
+	for n := range rows {
 		if rows[n].Action == model.ActionCheck {
 			rows[n].Action = r.results[n].Action
 		}

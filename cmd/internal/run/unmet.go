@@ -23,7 +23,7 @@ func (r *run) reportUnmet() {
 			isIgnored[declared.ID()] = true
 		}
 	}
-	onlyWarns := r.Task != nil || report.IsUndone() || r.awaitsReboot()
+	onlyWarns := r.scope.Rules.WarnsOfUnmet || report.IsUndone() || r.awaitsReboot()
 	checkOf := map[string]int{}
 	for _, p := range found {
 		at, hasCheck := checkOf[p.ID]

@@ -70,7 +70,7 @@ func (r *run) chooseUpgradeStep(store journal.Store, hasState bool) upgradeStep 
 	}
 	u := upgrade{
 		isNewState: !hasState, declaresEdition: r.l.Whole.DeclaresEdition, isPlain: r.isPlain(),
-		isReviewed: r.savesPlan(), isPartial: r.Task != nil || !r.Selection.SelectsAll(),
+		isReviewed: r.savesPlan(), isPartial: !r.scope.IsWhole(),
 	}
 	if r.saved != nil {
 		u.isReviewed = !olderVersion().MatchString(r.saved.Version)

@@ -13,7 +13,7 @@ import (
 // SkipsRecord reports whether a task goes on although it could not write the records of the resources with these ids.
 // err is the error of that write, and may be nil.
 func (r *Run) SkipsRecord(err error, ids ...string) bool {
-	if !r.IsTask || !journal.IsDiskFull(err) || slices.ContainsFunc(ids, r.needsRecord) {
+	if !r.Rules.SurvivesFullDisk || !journal.IsDiskFull(err) || slices.ContainsFunc(ids, r.needsRecord) {
 		return false
 	}
 	r.fullDisk.CompareAndSwap(nil, &err)

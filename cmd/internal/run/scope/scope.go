@@ -35,7 +35,7 @@ type Run struct {
 
 	// Copied from the run.Request.
 	IsPlan            bool
-	IsTask            bool // settle task has started the run
+	Rules             Rules
 	Selection         model.Selection
 	SkipGuards, Again bool
 	Strict            bool // a warning fails its resource

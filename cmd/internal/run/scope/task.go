@@ -10,7 +10,7 @@ import (
 // roll the run back, because a part of a change may need the rest to work. With --only or tags, it is always false.
 // It ignores groups. covers is the result of model.Check.ListUndone, where nil stands for the whole manifest.
 func (r *Run) SelectsCovered(covers []string) bool {
-	if !r.IsTask {
+	if !r.Rules.VerifiesSelection {
 		return r.Selection.SelectsAll()
 	}
 	selected := r.Project.Manifest.ListIDs()
@@ -30,7 +30,7 @@ func (r *Run) LeavesOut(c *model.Check) bool {
 	case r.Selection.SelectsAll(), c.CoversAll && len(c.Covers) == 0:
 		return false
 	case len(c.Covers) == 0:
-		return r.IsTask && !r.mayAffectChecks()
+		return r.Rules.VerifiesSelection && !r.mayAffectChecks()
 	}
 	selected := r.Project.Manifest.ListIDs()
 	return !slices.ContainsFunc(c.Covers, func(id string) bool { return selected[id] })

@@ -118,7 +118,7 @@ func (s *Supervisor) rollBack(ctx context.Context, record *undo.Record, order un
 		Digester:    s.digester(),
 		ReadSums:    func() checkout.Sums { return s.sumInitialInputs(context.WithoutCancel(ctx)) },
 
-		OffersTerminal: s.run.IsTask,
+		OffersTerminal: s.run.Rules.OffersTerminalToUndo,
 	})
 	s.undone = append(s.undone, result.Changed...)
 	s.logins.AfterUndo(ctx, order, result.Report.Stayed)

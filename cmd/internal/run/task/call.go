@@ -1,5 +1,5 @@
-// Package task has the rules by which settle task differs from a run with --only. The rules for rollbacks and holds are in
-// task.go of the packages scope and supervisor. Package run calls this package; start reading at [Selections].
+// Package task has the rules by which settle task differs from a run with --only. The options for the rest of the run
+// are in scope/rules.go. Package run calls this package; start reading at [Selections].
 //
 // settle task is one run with one selection for each name. A selection has that name and its dependencies, as with
 // --only, so a resource may run in several selections: `test clean build` builds twice. The lock, the health checks,
