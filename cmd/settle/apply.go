@@ -68,7 +68,7 @@ func (c *applyCommand) run(a *app) []exit.Ending { return c.runJob(a, c.newJob(a
 func (c *applyCommand) runOnTarget(a *app, g *server.Guest) []exit.Ending {
 	j := c.newJob(a)
 	j.addController(g)
-	j.Login, j.Earlier, j.Admitted = g.Login(), g.Earlier, g.LinkProgram
+	j.Remote.Login, j.Remote.Earlier, j.Remote.Admitted = g.Login(), g.Earlier, g.LinkProgram
 	if g.Saved != nil {
 		return a.applyForOperator(g, j, c.Manifests)
 	}

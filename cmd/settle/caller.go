@@ -37,8 +37,8 @@ type caller interface {
 	needsEmptyApply() bool
 	// reportFailedPlan says that --confirm has applied nothing.
 	reportFailedPlan()
-	// openGate returns run.Request.Gate. isWhole means that the run checks all resources.
-	openGate(isWhole bool) func(context.Context) bool
+	// setBeforeHook sets run.Remote.BeforeHook. isWhole means that the run checks all resources.
+	setBeforeHook(j *run.Request, isWhole bool)
 
 	// newMasks returns the set that collects the secrets which commands declare with ::add-mask::. ci is the value of --ci.
 	newMasks(ci string) *redact.Set
@@ -56,7 +56,7 @@ func (localUser) supplyFiles(*project.LoadOptions)                       {}
 func (localUser) formerName() string                                     { return "" }
 func (localUser) refuseManifest(mode.Mode, *scope.Project) []exit.Ending { return nil }
 func (localUser) needsEmptyApply() bool                                  { return false }
-func (localUser) openGate(bool) func(context.Context) bool               { return nil }
+func (localUser) setBeforeHook(*run.Request, bool)                       {}
 func (localUser) redirectLog(*publish.Options)                           {}
 func (localUser) sendHelperCounts(*run.Request, []*scope.Project)        {}
 

@@ -1,8 +1,6 @@
 package main
 
 import (
-	"context"
-
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/project"
@@ -36,9 +34,9 @@ func (t onTarget) run(a *app) []exit.Ending {
 
 // addController adds the controller's settings to a plan or an apply on a target host.
 func (j *job) addController(g *server.Guest) {
-	j.HasNextLogin, j.Rollout = g.HasNextLogin, g.Rollout
+	j.Remote = &run.Remote{HasNextLogin: g.HasNextLogin, Rollout: g.Rollout}
 	if !g.HasNextLogin {
-		j.LastingLogin = g.Login().User()
+		j.Remote.LastingLogin = g.Login().User()
 	}
 }
 
@@ -78,8 +76,11 @@ func (c controller) needsEmptyApply() bool { return c.guest.IsDrained() || c.gue
 
 func (controller) reportFailedPlan() {} // the controller reports it for all hosts
 
-func (c controller) openGate(isWhole bool) func(context.Context) bool {
-	return c.guest.OpenGate(isWhole)
+func (c controller) setBeforeHook(j *run.Request, isWhole bool) {
+	if j.Remote == nil { // settle undo has no other settings of the controller
+		j.Remote = &run.Remote{}
+	}
+	j.Remote.BeforeHook = c.guest.NewBeforeHook(isWhole)
 }
 
 func (c controller) newMasks(string) *redact.Set {

@@ -87,10 +87,10 @@ func (c *applyCommand) checkRemote(paths []string) error {
 
 // planForOperator runs a plan on a target host and sends it to the controller, which saves it.
 func (a *app) planForOperator(g *server.Guest, j *job, paths []string) []exit.Ending {
-	j.KeepPlan, j.Terms = true, g.Saved.Terms
+	j.KeepPlan, j.Remote.Terms = true, g.Saved.Terms
 	endings := a.walk(j, paths)
 	if j.HasPlan() {
-		g.SendPlan(&wire.Plan{Saved: j.Plan(), Terms: j.PlannedTerms})
+		g.SendPlan(&wire.Plan{Saved: j.Plan(), Terms: j.Remote.PlannedTerms})
 	}
 	return endings
 }
@@ -99,12 +99,12 @@ func (a *app) planForOperator(g *server.Guest, j *job, paths []string) []exit.En
 // controller confirms that the saved plan is still valid on all hosts.
 func (a *app) applyForOperator(g *server.Guest, j *job, paths []string) []exit.Ending {
 	saved, isRest := g.Saved, g.Earlier != nil
-	j.PlanFile, j.Terms = saved.File, saved.Terms
+	j.PlanFile, j.Remote.Terms = saved.File, saved.Terms
 	if isRest {
 		j.RehearseAfterReboot(saved.Plan.Saved)
 	} else {
 		j.HoldToSaved(saved.Plan.Saved)
-		j.PlannedTerms = saved.Plan.Terms
+		j.Remote.PlannedTerms = saved.Plan.Terms
 	}
 	plan := j.asPlan()
 	endings := a.walk(plan, paths)

@@ -37,10 +37,10 @@ func (j *Request) RehearseAfterReboot(saved *model.SavedPlan) {
 
 func (j *Request) isRehearsal() bool { return j.Mode == mode.Plan && j.planned != nil }
 
-// sumTerms returns the HMAC of each entry in j.Terms.
-func (j *Request) sumTerms(sum model.KeyedSum) map[string]string {
+// sumTerms returns the HMAC of each entry in r.Terms.
+func (r *Remote) sumTerms(sum model.KeyedSum) map[string]string {
 	sums := map[string]string{}
-	for name, text := range j.Terms {
+	for name, text := range r.Terms {
 		sums[name] = sum(text)
 	}
 	return sums
@@ -49,8 +49,9 @@ func (j *Request) sumTerms(sum model.KeyedSum) map[string]string {
 // describeOtherTerms returns a message listing the Terms that changed since the plan was saved, or "".
 func (j *Request) describeOtherTerms(sum model.KeyedSum) string {
 	var changed []string
-	for _, name := range slices.Sorted(maps.Keys(j.PlannedTerms)) {
-		if sum(j.Terms[name]) != j.PlannedTerms[name] {
+	remote := j.remote()
+	for _, name := range slices.Sorted(maps.Keys(remote.PlannedTerms)) {
+		if sum(remote.Terms[name]) != remote.PlannedTerms[name] {
 			changed = append(changed, "its "+name+" changed")
 		}
 	}

@@ -174,7 +174,7 @@ func (r *run) pruneStaleOutputs(ctx context.Context) error {
 		r.scope.Alert("would move to the backup, because the source has left its loop: "+names, "")
 		return nil
 	}
-	if err := r.scope.PassGate(ctx); err != nil {
+	if err := r.scope.AwaitBeforeHook(ctx); err != nil {
 		return err
 	}
 	for _, path := range paths {

@@ -21,7 +21,7 @@ func (r *run) newSupervisor() *supervisor.Supervisor {
 	if r.l.Store.Dir != "" {
 		r.scope.Undo = cmp.Or(r.Undo, r.l.Whole.Undo, model.UndoNever)
 	}
-	logins := lockout.New(r.scope, r.describeLogins(), r.Login)
+	logins := lockout.New(r.scope, r.describeLogins(), r.remote().Login)
 	r.l.HandOver = logins.HandOver
 	return supervisor.New(r.scope, logins)
 }

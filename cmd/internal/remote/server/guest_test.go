@@ -57,16 +57,16 @@ func TestHostIsDrainedUntilTheAfterHookSucceeds(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			home, request := t.TempDir(), wire.Request{HasHooks: true, Site: wire.Site{Name: "shop"}}
 			g, _ := accept(t, home, request, tt.orders)
-			gate := g.OpenGate(true)
+			gate := g.NewBeforeHook(true)
 			expect(t, "the first change proceeds", gate(t.Context()), tt.proceeds)
 			expect(t, "the second change proceeds", gate(t.Context()), tt.proceeds)
 			g.Finish(&model.Report{Mode: "apply", ExitCode: tt.exitCode})
 
 			next, sent := accept(t, home, request, "")
-			next.OpenGate(true)
+			next.NewBeforeHook(true)
 			expect(t, "the next run reports the pending hook", strings.Contains(sent(), "drained"), tt.isDrained)
 			next.HasHooks = false
-			expect(t, "a run without hooks waits", next.IsDrained() || next.OpenGate(true) != nil, false)
+			expect(t, "a run without hooks waits", next.IsDrained() || next.NewBeforeHook(true) != nil, false)
 		})
 	}
 }

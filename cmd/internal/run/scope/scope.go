@@ -43,7 +43,7 @@ type Run struct {
 	Planned           map[string]model.SavedDecision // the saved plan's decisions, by resource id
 	Rollout           time.Time                      // when the controller started the run over ssh; otherwise zero
 	HasNextLogin      bool                           // the controller named the ssh login that must work after the run
-	Gate              func(context.Context) bool     // see run.Request
+	BeforeHook        func(context.Context) bool     // see run.Remote
 
 	// Set once the state is open.
 	Undo    model.UndoMode   // UndoNever for a run without state
@@ -93,9 +93,9 @@ func (r *Run) LoadAgain(ctx context.Context) error {
 // ErrBeforeHookFailed means that the run may not change the machine, because the rollout's `before` hook failed.
 var ErrBeforeHookFailed = errors.New("nothing was changed, because the command before has not succeeded")
 
-// PassGate returns ErrBeforeHookFailed unless the run may change the machine.
-func (r *Run) PassGate(ctx context.Context) error {
-	if r.Gate == nil || r.IsPlan || r.Gate(ctx) {
+// AwaitBeforeHook returns ErrBeforeHookFailed unless the run may change the machine.
+func (r *Run) AwaitBeforeHook(ctx context.Context) error {
+	if r.BeforeHook == nil || r.IsPlan || r.BeforeHook(ctx) {
 		return nil
 	}
 	return ErrBeforeHookFailed

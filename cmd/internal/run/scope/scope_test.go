@@ -21,11 +21,11 @@ func TestWhenTheGateBarsAChange(t *testing.T) {
 		want error
 	}{
 		{"a local run has no gate", &scope.Run{}, nil},
-		{"the command before has succeeded", &scope.Run{Gate: answer(true)}, nil},
-		{"it has failed", &scope.Run{Gate: answer(false)}, scope.ErrBeforeHookFailed},
-		{"a plan does not ask", &scope.Run{Gate: answer(false), IsPlan: true}, nil},
+		{"the command before has succeeded", &scope.Run{BeforeHook: answer(true)}, nil},
+		{"it has failed", &scope.Run{BeforeHook: answer(false)}, scope.ErrBeforeHookFailed},
+		{"a plan does not ask", &scope.Run{BeforeHook: answer(false), IsPlan: true}, nil},
 	} {
-		if got := c.run.PassGate(t.Context()); !errors.Is(got, c.want) {
+		if got := c.run.AwaitBeforeHook(t.Context()); !errors.Is(got, c.want) {
 			t.Errorf("%s: got %v, want %v", c.name, got, c.want)
 		}
 	}

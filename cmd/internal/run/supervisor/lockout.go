@@ -48,7 +48,7 @@ func (s *Supervisor) continueLayers(ctx context.Context) error {
 	if record == nil {
 		return nil
 	}
-	if err := s.run.PassGate(ctx); err != nil {
+	if err := s.run.AwaitBeforeHook(ctx); err != nil {
 		return err
 	}
 	err := s.undoLayers(ctx, record)

@@ -177,8 +177,7 @@ func (s site) setFlag(request *run.Request, name, value string) {
 	case "--plan":
 		request.Mode = mode.Plan
 	case "--ssh":
-		request.Login = login{s.dir}
-		request.Rollout = time.Now()
+		request.Remote = &run.Remote{Login: login{s.dir}, Rollout: time.Now()}
 	default:
 		s.t.Fatalf("no declaration, check or flag is named %q", name)
 	}

@@ -90,7 +90,7 @@ func (s *Supervisor) startIfStopped(ctx context.Context, service *model.Resource
 	case s.run.HasSavedPlan:
 		s.run.Alert(id+" is down, and a saved plan does not start it during a hold", "apply without the plan")
 		return
-	case s.run.PassGate(ctx) != nil:
+	case s.run.AwaitBeforeHook(ctx) != nil:
 		return
 	}
 	step := model.Resource{Ref: service.Ref, Tries: 1, Spec: reverser.Return(model.Return{ID: id, Subject: started})}

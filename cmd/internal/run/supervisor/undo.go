@@ -61,7 +61,7 @@ func (s *Supervisor) verifyFirewalls(ctx context.Context) {
 
 // continueUndo finishes an interrupted rollback before the run makes its own changes.
 func (s *Supervisor) continueUndo(ctx context.Context, open *undo.Record) error {
-	if err := s.run.PassGate(ctx); err != nil {
+	if err := s.run.AwaitBeforeHook(ctx); err != nil {
 		return err
 	}
 	s.run.Progress.Inform("continuing the undo of run " + open.Run())

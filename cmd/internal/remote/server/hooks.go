@@ -30,10 +30,10 @@ func (g *Guest) IsDrained() bool {
 	return err == nil
 }
 
-// OpenGate returns the run.Request.Gate that waits for the controller's `before` hook, or nil if there are no hooks. It
-// also notifies the controller if an earlier run left the `after` hook pending. isWhole means that this run checks all
-// resources.
-func (g *Guest) OpenGate(isWhole bool) func(context.Context) bool {
+// NewBeforeHook returns the run.Remote.BeforeHook that waits for the controller's `before` hook, or nil if there are
+// no hooks. It also notifies the controller if an earlier run left the `after` hook pending. isWhole means that this
+// run checks all resources.
+func (g *Guest) NewBeforeHook(isWhole bool) func(context.Context) bool {
 	if !g.HasHooks {
 		return nil
 	}
