@@ -44,6 +44,6 @@
 //
 // The tests are table-driven. Cases with facts and several passes need a whole run, and are in testdata/script.
 //
-// To add a step before or after a resource is applied, edit Walk.act or turn.work in steps.go. For a removal,
+// To add a step before or after a resource is applied, edit Walk.act or nodeRun.work in steps.go. For a removal,
 // edit removal.act. A step that only a pass with removals needs goes into removal_steps.go.
 package walk

@@ -19,7 +19,7 @@ import (
 
 // retryAfterPurges retries a failed configuration test after running the directory purges that its failure would delay. If
 // the test fails again, the purged files are restored.
-func (t *turn) retryAfterPurges(ctx context.Context) {
+func (t *nodeRun) retryAfterPurges(ctx context.Context) {
 	suspects := t.listSuspectPurges()
 	if len(suspects) == 0 {
 		return
@@ -50,7 +50,7 @@ func all[T any](list []T, test func(T) bool) bool {
 	return !slices.ContainsFunc(list, func(item T) bool { return !test(item) })
 }
 
-func (t *turn) attemptAgain(ctx context.Context) {
+func (t *nodeRun) attemptAgain(ctx context.Context) {
 	first := t.result
 	t.stage.Watching = nil // the first attempt may already have called this callback
 	t.attempt(ctx)
@@ -59,7 +59,7 @@ func (t *turn) attemptAgain(ctx context.Context) {
 }
 
 // listSuspectPurges returns the pending directory purges whose files may have caused this node to fail.
-func (t *turn) listSuspectPurges() (list []*removal) {
+func (t *nodeRun) listSuspectPurges() (list []*removal) {
 	w := t.walk
 	if w.ledger == nil { // a run without state has no backup to restore from
 		return nil
@@ -76,7 +76,7 @@ func (t *turn) listSuspectPurges() (list []*removal) {
 }
 
 // mayFailBecauseOf reports whether the node failed in a configuration test, which the files that purge deletes may have caused.
-func (t *turn) mayFailBecauseOf(purge *removal) bool {
+func (t *nodeRun) mayFailBecauseOf(purge *removal) bool {
 	r := t.task.Resource
 	switch {
 	case r.Spec.About().Check: // a read-only command
@@ -92,7 +92,7 @@ func (t *turn) mayFailBecauseOf(purge *removal) bool {
 }
 
 // mayGoEarly reports whether purge has not run yet, and nothing but this failed node prevents it from running now.
-func (t *turn) mayGoEarly(purge *removal) bool {
+func (t *nodeRun) mayGoEarly(purge *removal) bool {
 	w := t.walk
 	switch {
 	case !all(purge.resource.Upstream, func(e model.Edge) bool { return w.hasEndedWell(e.On) }):
@@ -111,7 +111,7 @@ func (t *turn) mayGoEarly(purge *removal) bool {
 
 // hasSuccessors reports whether every successor of removal r has been processed, or already has its path from an earlier
 // apply.
-func (t *turn) hasSuccessors(r *schedule.Removal) bool {
+func (t *nodeRun) hasSuccessors(r *schedule.Removal) bool {
 	w := t.walk
 	return all(r.Successors, func(n int) bool {
 		if n == t.task.Index || w.resultOf(n) != nil {
@@ -123,7 +123,7 @@ func (t *turn) hasSuccessors(r *schedule.Removal) bool {
 }
 
 // mayPurgeOrphansEarly reports whether purge may delete the orphaned files in its directory before their own removal nodes run.
-func (t *turn) mayPurgeOrphansEarly(ctx context.Context, purge *removal) bool {
+func (t *nodeRun) mayPurgeOrphansEarly(ctx context.Context, purge *removal) bool {
 	w := t.walk
 	covered := purge.scheduled.Covered
 	isOutOfTheWay := func(before *schedule.Removal) bool {
@@ -144,7 +144,7 @@ func (t *turn) mayPurgeOrphansEarly(ctx context.Context, purge *removal) bool {
 }
 
 // purgeEarly runs a directory purge ahead of schedule if its files can be restored, and reports whether it ran.
-func (t *turn) purgeEarly(ctx context.Context, purge *removal) bool {
+func (t *nodeRun) purgeEarly(ctx context.Context, purge *removal) bool {
 	w := t.walk
 	if ctx.Err() != nil || !t.mayGoEarly(purge) {
 		return false
@@ -167,8 +167,8 @@ func (t *turn) purgeEarly(ctx context.Context, purge *removal) bool {
 	return true
 }
 
-// checkEarly runs the Check of purge ahead of schedule, and returns a turn with which to apply it.
-func (t *turn) checkEarly(ctx context.Context, purge *removal) *turn {
+// checkEarly runs the Check of purge ahead of schedule, and returns a nodeRun with which to apply it.
+func (t *nodeRun) checkEarly(ctx context.Context, purge *removal) *nodeRun {
 	task := t.task // copied, because only the engine can create a Task
 	task.Resource = &purge.resource
 	task.Index = purge.scheduled.Index
@@ -177,11 +177,11 @@ func (t *turn) checkEarly(ctx context.Context, purge *removal) *turn {
 	task.Ask = model.Ask{ID: task.ID, IsAside: true, RemembersState: true}
 	purge.prepare(ctx, &task)
 	checked, rest := t.walk.opts.Engine.Act(ctx, task)
-	return &turn{walk: t.walk, task: task, checked: checked, rest: rest, stage: model.Stage{RemembersState: true}}
+	return &nodeRun{walk: t.walk, task: task, checked: checked, rest: rest, stage: model.Stage{RemembersState: true}}
 }
 
 // record journals the start or end of an early purge, which runs outside the engine. An error stops the pass.
-func (t *turn) record(record model.Record, durable bool) {
+func (t *nodeRun) record(record model.Record, durable bool) {
 	record.Run = t.walk.run.Report().Run
 	err := t.walk.opts.Engine.Journal.Append([]model.Record{record}, durable)
 	t.result.Stop = cmp.Or(t.result.Stop, err)
@@ -189,7 +189,7 @@ func (t *turn) record(record model.Record, durable bool) {
 
 // concludeRetry keeps the early purges if the retry succeeded, and otherwise restores their files. It adds a note either
 // way.
-func (t *turn) concludeRetry(tried []*removal, names string, isAsked bool) {
+func (t *nodeRun) concludeRetry(tried []*removal, names string, isAsked bool) {
 	if len(tried) == 0 {
 		return
 	}
@@ -210,7 +210,7 @@ func (t *turn) concludeRetry(tried []*removal, names string, isAsked bool) {
 
 // concludeEarly either keeps the result of an early purge or restores its files. It reports whether the files were
 // restored.
-func (t *turn) concludeEarly(purge *removal, isKept bool) (isBack bool) {
+func (t *nodeRun) concludeEarly(purge *removal, isKept bool) (isBack bool) {
 	ended := model.Record{Kind: model.RecordEnded, ID: purge.early.ID, End: model.EndChanged}
 	if isKept {
 		t.record(ended, false)

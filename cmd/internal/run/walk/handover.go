@@ -75,7 +75,7 @@ func (h *handover) announce(ctx context.Context, t *engine.Task, o *model.Result
 }
 
 // stopBeforeAttempt stops the orphaned daemons if the resource may start a daemon of its own.
-func (h *handover) stopBeforeAttempt(ctx context.Context, t *turn) stops {
+func (h *handover) stopBeforeAttempt(ctx context.Context, t *nodeRun) stops {
 	if h.chooseTime(&t.task, &t.checked) != beforeAttempt {
 		return stops{}
 	}
@@ -84,7 +84,7 @@ func (h *handover) stopBeforeAttempt(ctx context.Context, t *turn) stops {
 
 // stopForRetry stops the orphaned daemons after a package failed to install while they were running. It reports whether it
 // stopped any, so that a retry is worthwhile.
-func (h *handover) stopForRetry(ctx context.Context, t *turn) bool {
+func (h *handover) stopForRetry(ctx context.Context, t *nodeRun) bool {
 	if !hasFailed(&t.result) || !t.result.Began {
 		return false
 	}
@@ -95,7 +95,7 @@ func (h *handover) stopForRetry(ctx context.Context, t *turn) bool {
 }
 
 // resumeOrNote restarts the orphaned daemons if their successor failed, and otherwise notes which were stopped.
-func (h *handover) resumeOrNote(ctx context.Context, t *turn, done stops) {
+func (h *handover) resumeOrNote(ctx context.Context, t *nodeRun, done stops) {
 	isDown := t.result.Status == model.Failed || t.result.Status == model.Interrupted
 	switch {
 	case done.areNeeded && isDown:

@@ -30,7 +30,7 @@ func (r *removal) act(ctx context.Context, t engine.Task) (model.Result, engine.
 	if refused := w.admit(ctx, &t); refused != nil {
 		return *refused, nil
 	}
-	return o, (&turn{walk: w, task: t, checked: o, rest: rest, change: (*turn).attemptRemoval}).work
+	return o, (&nodeRun{walk: w, task: t, checked: o, rest: rest}).work
 }
 
 // prepare is Walk.prepareAsk for a removal. It also replaces t.Resource, so that the engine calls removal.Check and
@@ -48,7 +48,7 @@ func (r *removal) prepare(ctx context.Context, t *engine.Task) {
 }
 
 // attemptRemoval applies a removal.
-func (t *turn) attemptRemoval(ctx context.Context) {
+func (t *nodeRun) attemptRemoval(ctx context.Context) {
 	t.walk.recheckGuards(ctx, true)
 	t.attempt(ctx)
 	journalErr := t.oweRestarts()
@@ -57,7 +57,7 @@ func (t *turn) attemptRemoval(ctx context.Context) {
 
 // oweRestarts records in the journal that a removal's refreshes are restarts, because a later run cannot derive that from
 // the manifest.
-func (t *turn) oweRestarts() error {
+func (t *nodeRun) oweRestarts() error {
 	if t.result.Status != model.Changed {
 		return nil
 	}
@@ -72,20 +72,9 @@ func (t *turn) oweRestarts() error {
 	return w.opts.Engine.Journal.Append(records, false)
 }
 
-// actAmongRemovals finishes Walk.act for a declared resource in a pass with removals. o and rest are the results of
-// checkNode.
-func (w *Walk) actAmongRemovals(ctx context.Context, t engine.Task, o model.Result, rest engine.Rest) (model.Result, engine.Rest) {
-	w.handover.announce(ctx, &t, &o)
-	w.putBack(ctx, t.Index, &o)
-	if rest == nil {
-		return o, nil
-	}
-	return o, (&turn{walk: w, task: t, checked: o, rest: rest, change: (*turn).attemptAmongRemovals}).work
-}
-
 // attemptAmongRemovals applies a declared resource that may replace an orphan. It stops orphaned daemons and runs purges
 // early if the resource needs that. If the resource fails, it restarts the daemons and restores the removed objects.
-func (t *turn) attemptAmongRemovals(ctx context.Context) {
+func (t *nodeRun) attemptAmongRemovals(ctx context.Context) {
 	w := t.walk
 	w.recheckGuards(ctx, false)
 	stops := w.handover.stopBeforeAttempt(ctx, t)
