@@ -39,7 +39,7 @@ func (w *Walk) judgeAccess(ctx context.Context, item *remainingOrphan) {
 // judgesAccess reports whether this run has had the chance to end the access through l. A removal that has failed or was
 // skipped already makes the run fail.
 func (w *Walk) judgesAccess(l *prune.Leftover) bool {
-	why := w.records.Options.Veto.Why
+	why := w.pruning.records.Options.Veto.Why
 	if why == prune.PartialRun || why == prune.ReplacedFact || !w.Schedule.IsLast {
 		return false
 	}
@@ -70,20 +70,20 @@ func (w *Walk) judgeLogin(ctx context.Context, item *remainingOrphan) {
 		found = w.readLogin(ctx, l)
 	}
 	switch {
-	case found.IsClosed && w.records.Options.Prune:
+	case found.IsClosed && w.pruning.records.Options.Prune:
 		item.access = model.AccessClosed
 	case found.IsClosed:
 		item.access, item.kept = model.AccessClosed, ""
 	case !found.LetsIn:
 		item.access = ""
-	case w.isPlan && slices.ContainsFunc(w.removals, (*removal).hasActed): // the apply may revoke the account's keys
+	case w.isPlan && slices.ContainsFunc(w.pruning.removals, (*removal).hasActed): // the apply may revoke the account's keys
 	default:
-		w.reportOpen(item, cmp.Or(found.Exempt, w.records.FindReasonToStayOpen(l).Text, item.kept))
+		w.reportOpen(item, cmp.Or(found.Exempt, w.pruning.records.FindReasonToStayOpen(l).Text, item.kept))
 	}
 }
 
 func (w *Walk) readLogin(ctx context.Context, l *prune.Leftover) model.LoginState {
-	spec := w.records.MakeClosing(l)
+	spec := w.pruning.records.MakeClosing(l)
 	if spec == nil || ctx.Err() != nil {
 		return model.LoginState{}
 	}
@@ -116,7 +116,7 @@ func (w *Walk) reportOpen(item *remainingOrphan, why string) {
 	l := item.left
 	advice := "declare it again, end it by hand"
 	switch {
-	case item.kept == "" && !l.Ends && !w.records.Prunes(l):
+	case item.kept == "" && !l.Ends && !w.pruning.records.Prunes(l):
 		advice = "remove it with --prune"
 	case l.Access.Ends == model.EndsByClosing:
 		advice = "declare it again as present or absent"
@@ -139,11 +139,11 @@ func (w *Walk) reportOpen(item *remainingOrphan, why string) {
 // EndSessions ends the open sessions of the orphaned accounts that are closed. Call it after any rollback, which cannot
 // bring a session back.
 func (w *Walk) EndSessions(ctx context.Context) {
-	for _, r := range w.removals {
+	for _, r := range w.pruning.removals {
 		if !r.isAccountExpiry() || !r.orphan.Ends {
 			continue
 		}
-		switch hasEnded, err := w.records.EndSessions(ctx, r.orphan); {
+		switch hasEnded, err := w.pruning.records.EndSessions(ctx, r.orphan); {
 		case err != nil:
 			w.run.AddUnmet(r.orphan.ID, model.Pos{}, "the sessions of "+r.orphan.Name+" are still open: "+err.Error())
 		case hasEnded:

@@ -159,7 +159,7 @@ func (w *Walk) repeat(ctx context.Context, first int) error {
 			done[id] = model.Result{ID: id, Status: model.Stable, Acted: w.Decisions[n].Acted}
 		}
 	}
-	for _, r := range w.removals {
+	for _, r := range w.pruning.removals {
 		if r.isPurge() && isRepeated[r.scheduled.Dir] {
 			delete(done, r.resource.ID())
 		}
@@ -242,7 +242,7 @@ func (s *secondWalk) finish(n int, o *model.Result) {
 
 // announceGuards adds a note to a plan that lists the resources whose guards the apply will reevaluate after removals.
 func (w *Walk) announceGuards() {
-	if len(w.removals) == 0 {
+	if len(w.pruning.removals) == 0 {
 		return
 	}
 	precedesRemoval := map[int]bool{}

@@ -61,7 +61,7 @@ func (t *nodeRun) attemptAgain(ctx context.Context) {
 // listSuspectPurges returns the pending directory purges whose files may have caused this node to fail.
 func (t *nodeRun) listSuspectPurges() (list []*removal) {
 	w := t.walk
-	if w.ledger == nil { // a run without state has no backup to restore from
+	if w.pruning.ledger == nil { // a run without state has no backup to restore from
 		return nil
 	}
 	if !hasFailed(&t.result) || t.result.Ignored || t.result.Stop != nil {
@@ -118,7 +118,7 @@ func (t *nodeRun) hasSuccessors(r *schedule.Removal) bool {
 			return true
 		}
 		_, err := os.Lstat(prune.FindOwnPath(w.node(n))) // its earlier success may have been at another path
-		return err == nil && w.records.HasSucceeded(w.node(n))
+		return err == nil && w.pruning.records.HasSucceeded(w.node(n))
 	})
 }
 
@@ -237,7 +237,7 @@ func (t *nodeRun) concludeEarly(purge *removal, isKept bool) (isBack bool) {
 
 // reportEarlyPurges stores the results of early purges whose own nodes were never reached.
 func (w *Walk) reportEarlyPurges() {
-	for _, r := range w.removals {
+	for _, r := range w.pruning.removals {
 		if r.early != nil && !r.waiting.IsSet() && r.result() == nil {
 			w.Decisions[r.scheduled.Index] = *r.early
 		}

@@ -17,13 +17,13 @@ import (
 func (w *Walk) Finish(ctx context.Context, results []model.Result) (list []model.LeftBehind, err error) {
 	w.noteCommands()
 	w.notePreexisting(ctx, results)
-	if len(w.records.Leftovers) > 0 {
+	if len(w.pruning.records.Leftovers) > 0 {
 		remaining, gone := w.listRemaining(ctx, results)
 		list = w.listLeftBehind(remaining)
-		err = errors.Join(w.ledger.Put(gone...), w.dropLastStates(results))
+		err = errors.Join(w.pruning.ledger.Put(gone...), w.dropLastStates(results))
 	}
-	redact := w.records.Options.Redact
-	for _, r := range w.removals {
+	redact := w.pruning.records.Options.Redact
+	for _, r := range w.pruning.removals {
 		if r.isPurge() && r.waiting.IsSet() {
 			dir := w.node(r.scheduled.Dir)
 			entries := model.Object{Kind: model.PartEntries, Name: redact(prune.FindOwnPath(dir))}
@@ -37,7 +37,7 @@ func (w *Walk) Finish(ctx context.Context, results []model.Result) (list []model
 // resource is enabled again, its missing object would be reported as drift.
 func (w *Walk) dropLastStates(results []model.Result) error {
 	isPruned := map[string]bool{}
-	for _, r := range w.removals {
+	for _, r := range w.pruning.removals {
 		if !r.isPurge() && results[r.scheduled.Index].Status == model.Changed {
 			isPruned[r.orphan.ID] = true
 		}
@@ -65,7 +65,7 @@ type remainingOrphan struct {
 func (w *Walk) listRemaining(ctx context.Context, results []model.Result) (list []remainingOrphan, gone []*model.Creation) {
 	purged := w.listPurged(results)
 	hasChanged := slices.ContainsFunc(results, func(o model.Result) bool { return o.Status == model.Changed })
-	for _, l := range w.records.Leftovers {
+	for _, l := range w.pruning.records.Leftovers {
 		item := remainingOrphan{left: l, kept: l.Stay.Text}
 		mayBeGone := true
 		if r := w.removalOf(l); r != nil {
@@ -110,7 +110,7 @@ func isLeft(o *model.Result) bool {
 // explainLeft returns why a removal with result o did not remove its object.
 func (w *Walk) explainLeft(o *model.Result) string {
 	switch {
-	case w.limit.excess != "" && o.Status == model.Skipped: // also if skipped because of another removal
+	case w.pruning.limit.excess != "" && o.Status == model.Skipped: // also if skipped because of another removal
 		return tooMany
 	case o.Keep != "" || o.Status == model.Stable:
 		return o.Keep
@@ -165,7 +165,7 @@ func (w *Walk) checkGone(ctx context.Context, item *remainingOrphan) bool {
 // listLeftBehind converts the remaining orphans to report entries. Parent directories that were created for a listed path are
 // omitted.
 func (w *Walk) listLeftBehind(remaining []remainingOrphan) (list []model.LeftBehind) {
-	redact := w.records.Options.Redact
+	redact := w.pruning.records.Options.Redact
 	parents := listParents(remaining)
 	listed := map[model.LeftBehind]bool{}
 	for _, item := range remaining {
@@ -236,10 +236,10 @@ func isWithin(name string, set map[string]bool) bool {
 // noteCommands adds a note that lists the commands removed from the manifest, because pruning cannot revert them. Each
 // command is listed by only one apply.
 func (w *Walk) noteCommands() {
-	if !w.records.Options.Prune || w.records.Options.Veto.IsSet() {
+	if !w.pruning.records.Options.Prune || w.pruning.records.Options.Veto.IsSet() {
 		return
 	}
-	if ids := w.records.ListRemovedCommands(); len(ids) > 0 {
+	if ids := w.pruning.records.ListRemovedCommands(); len(ids) > 0 {
 		w.noteRun("no longer in the manifest: "+model.ListPaths(ids),
 			"pruning cannot take a command back, so its effect is left behind")
 	}
@@ -247,7 +247,7 @@ func (w *Walk) noteCommands() {
 
 // History returns the data for the next run's prune.Options.Last, or nil if the manifest needs none.
 func (w *Walk) History(results []model.Result) []byte {
-	opts := &w.records.Options
+	opts := &w.pruning.records.Options
 	if !opts.Prune && len(opts.Last) == 0 && !prune.HasObjects(w.Schedule.Input.Selected) {
 		return nil
 	}
@@ -255,21 +255,21 @@ func (w *Walk) History(results []model.Result) []byte {
 	if len(w.declared) == len(w.whole.Resources) {
 		waiting = w.listWaitingPurges()
 	}
-	return w.records.EncodeHistory(results[:len(w.declared)], waiting)
+	return w.pruning.records.EncodeHistory(results[:len(w.declared)], waiting)
 }
 
 // listWaitingPurges returns the time since which each purge has been delayed, by the id of its directory.
 func (w *Walk) listWaitingPurges() map[string]int64 {
 	waiting := map[string]int64{}
-	for _, r := range w.removals {
+	for _, r := range w.pruning.removals {
 		if !r.isPurge() {
 			continue
 		}
 		dir := w.node(r.scheduled.Dir)
-		since := w.records.PurgeWaitsSince(dir)
+		since := w.pruning.records.PurgeWaitsSince(dir)
 		stillWaits := since != 0 && !w.hasEndedWell(r.scheduled.Index)
 		if r.waiting.IsSet() || stillWaits {
-			waiting[w.records.Options.Redact(dir.ID())] = cmp.Or(since, w.records.Options.Now)
+			waiting[w.pruning.records.Options.Redact(dir.ID())] = cmp.Or(since, w.pruning.records.Options.Now)
 		}
 	}
 	return waiting

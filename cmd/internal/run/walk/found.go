@@ -19,20 +19,20 @@ import (
 // findPackaged looks up which packages contain the files that newly have `own: true`. It runs before the first resource, so
 // that plan and apply get the same result.
 func (w *Walk) findPackaged(ctx context.Context) {
-	paths := w.records.ListNewlyOwned()
+	paths := w.pruning.records.ListNewlyOwned()
 	if len(paths) == 0 || w.opts.Engine.SkipGuards {
 		return
 	}
 	packages, _ := w.askPackages(ctx, slices.Sorted(maps.Values(paths))) // on error, findOwningPackage still checks before a removal
-	w.packaged = map[string][]model.Object{}
+	w.pruning.packaged = map[string][]model.Object{}
 	for id, path := range paths {
-		w.packaged[id] = packages[path]
+		w.pruning.packaged[id] = packages[path]
 	}
 }
 
 // refuseOwn returns a failed result if the resource has `own: true` for a file that belongs to a package, or nil.
 func (w *Walk) refuseOwn(t *engine.Task) *model.Result {
-	packages := w.packaged[t.ID]
+	packages := w.pruning.packaged[t.ID]
 	if len(packages) == 0 {
 		return nil
 	}
@@ -42,10 +42,10 @@ func (w *Walk) refuseOwn(t *engine.Task) *model.Result {
 
 // notePreexisting adds a note for each preexisting object that is no longer declared and still exists.
 func (w *Walk) notePreexisting(ctx context.Context, results []model.Result) {
-	if w.limit.excess != "" { // the resources may have been deleted by accident
-		w.records.DeferPreexistingNotes()
+	if w.pruning.limit.excess != "" { // the resources may have been deleted by accident
+		w.pruning.records.DeferPreexistingNotes()
 	}
-	departed := w.records.ListUndeclaredPreexisting()
+	departed := w.pruning.records.ListUndeclaredPreexisting()
 	if len(departed) == 0 {
 		return
 	}
@@ -63,7 +63,7 @@ func (w *Walk) notePreexisting(ctx context.Context, results []model.Result) {
 		if w.isRemovedIndirectly(l, purged) {
 			continue
 		}
-		if w.records.IsSetting(l) {
+		if w.pruning.records.IsSetting(l) {
 			w.noteRun(l.ID+" has left the manifest", "its effect is left behind")
 		} else if !isNoted[message] && !w.checkGone(ctx, &remainingOrphan{left: l}) {
 			isNoted[message] = true
@@ -79,7 +79,9 @@ func (w *Walk) isRemovedIndirectly(l *prune.Leftover, purged map[string]bool) bo
 	if l.Kind == model.ObjectPath {
 		return isWithin(l.Name, purged)
 	}
-	return slices.ContainsFunc(w.removals, func(r *removal) bool { return !r.kept.IsSet() && slices.Contains(r.stops, l.Object) })
+	return slices.ContainsFunc(w.pruning.removals, func(r *removal) bool {
+		return !r.kept.IsSet() && slices.Contains(r.stops, l.Object)
+	})
 }
 
 // nameFound returns the resource id of l, plus the object's name if that differs.
@@ -92,7 +94,7 @@ func nameFound(l *prune.Leftover) string {
 
 // adviseRemoval returns advice on how to remove the preexisting object l. packages are the packages that contain its path.
 func (w *Walk) adviseRemoval(ctx context.Context, l *prune.Leftover, packages []model.Object) string {
-	ref, properties := w.records.DeclareAbsent(l)
+	ref, properties := w.pruning.records.DeclareAbsent(l)
 	user, _, _ := w.findUsers(ctx, model.Ask{SkipGuards: w.opts.Engine.SkipGuards}, l) // errors only affect the advice
 	switch {
 	case l.Stay.Why != prune.NotCreated: // something still needs the object

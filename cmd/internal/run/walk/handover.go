@@ -14,8 +14,8 @@ import (
 // all.
 //
 // The walk calls loadSuspended at the start and finish at the end. For each declared resource in a pass with removals, it
-// calls stopBeforeAttempt, stopForRetry and resumeOrNote, or announce in a plan. These lock Walk.crossNode. A removal never
-// runs in parallel, so it reads its own daemon field without that lock.
+// calls stopBeforeAttempt, stopForRetry and resumeOrNote, or announce in a plan. These lock pruning.crossNode. A
+// removal never runs in parallel, so it reads its own daemon field without that lock.
 type handover struct {
 	walk      *Walk
 	suspended []model.Suspension // the stopped units, including those left by a killed run
@@ -64,10 +64,10 @@ func (h *handover) announce(ctx context.Context, t *engine.Task, o *model.Result
 	if !o.Pending || h.chooseTime(t, o) != beforeAttempt {
 		return
 	}
-	h.walk.crossNode.Lock()
-	defer h.walk.crossNode.Unlock()
+	h.walk.pruning.crossNode.Lock()
+	defer h.walk.pruning.crossNode.Unlock()
 	const why = " first, which has left the manifest and may hold a port, and starts it again if this fails"
-	for _, r := range h.walk.removals {
+	for _, r := range h.walk.pruning.removals {
 		if h.predictStops(ctx, t.Ask, r) != nil {
 			o.Notes = append(o.Notes, "stops "+r.orphan.String()+why)
 		}
@@ -125,7 +125,7 @@ func (h *handover) finish(ctx context.Context) {
 // refreshes a service, or installs a package.
 func (h *handover) chooseTime(t *engine.Task, checked *model.Result) stopTime {
 	w := h.walk
-	if w.pruneNow {
+	if w.pruning.pruneNow {
 		return never
 	}
 	if checked.Fails != model.No || h.repeatsFailure(t.Resource) { // the resource is expected to fail anyway
@@ -164,8 +164,8 @@ func (h *handover) precedesService(index int) bool {
 // object. Stopping the orphaned daemons did not help then, so it will not help now.
 func (h *handover) repeatsFailure(r *model.Resource) bool {
 	w := h.walk
-	_, fails := w.records.FailsSince(r)
-	if !fails || w.run.Again || !w.records.IsManifestUnchanged() {
+	_, fails := w.pruning.records.FailsSince(r)
+	if !fails || w.run.Again || !w.pruning.records.IsManifestUnchanged() {
 		return false
 	}
 	for n := range w.declared {
@@ -181,7 +181,7 @@ func (h *handover) hasSparedDaemons(r *model.Resource) bool {
 	if !prune.OwnsKind(r, model.ObjectUnit) {
 		return false
 	}
-	return h.repeatsFailure(r) && slices.ContainsFunc(h.walk.removals, mayHaveDaemon)
+	return h.repeatsFailure(r) && slices.ContainsFunc(h.walk.pruning.removals, mayHaveDaemon)
 }
 
 func mayHaveDaemon(r *removal) bool {
@@ -194,8 +194,8 @@ func (h *handover) endsDaemon(ctx context.Context, ask model.Ask, r *removal) bo
 	if !mayHaveDaemon(r) {
 		return false
 	}
-	h.walk.crossNode.Lock()
-	defer h.walk.crossNode.Unlock()
+	h.walk.pruning.crossNode.Lock()
+	defer h.walk.pruning.crossNode.Unlock()
 	if r.daemon.exists == nil {
 		isSuspended := slices.ContainsFunc(h.suspended, func(u model.Suspension) bool { return u.Of == r.orphan.Key() })
 		d := r.predict(ctx, ask)
@@ -228,7 +228,7 @@ func (h *handover) predictStops(ctx context.Context, ask model.Ask, r *removal) 
 
 // findRemoval returns the removal for which unit u was stopped, or nil if this pass has none.
 func (h *handover) findRemoval(u model.Suspension) *removal {
-	for _, r := range h.walk.removals {
+	for _, r := range h.walk.pruning.removals {
 		if !r.isPurge() && r.orphan.Key() == u.Of {
 			return r
 		}
@@ -238,7 +238,7 @@ func (h *handover) findRemoval(u model.Suspension) *removal {
 
 // findUsage returns the functions of the resource type that stops and starts units, or nil.
 func (h *handover) findUsage() *model.Usage {
-	types := h.walk.records.Options.Types
+	types := h.walk.pruning.records.Options.Types
 	at := slices.IndexFunc(types, func(t model.Type) bool { return t.Usage.Halt != nil })
 	if at < 0 {
 		return nil
@@ -249,17 +249,17 @@ func (h *handover) findUsage() *model.Usage {
 // suspend stops the units of the removals that have not run yet, and returns the units' names.
 func (h *handover) suspend(ctx context.Context, ask model.Ask) (names []string) {
 	w := h.walk
-	w.crossNode.Lock()
-	defer w.crossNode.Unlock()
+	w.pruning.crossNode.Lock()
+	defer w.pruning.crossNode.Unlock()
 	usage := h.findUsage()
 	if usage == nil {
 		return nil
 	}
-	decisions := make([]*model.Decision, len(w.removals))
-	for i, r := range w.removals { // predict all before stopping any: a package and a service may share a unit
+	decisions := make([]*model.Decision, len(w.pruning.removals))
+	for i, r := range w.pruning.removals { // predict all before stopping any: a package and a service may share a unit
 		decisions[i] = h.predictStops(ctx, ask, r)
 	}
-	for i, r := range w.removals {
+	for i, r := range w.pruning.removals {
 		if decisions[i] != nil {
 			names = append(names, h.suspendUnits(ctx, usage, r, decisions[i])...)
 		}
@@ -305,8 +305,8 @@ func (h *handover) halt(ctx context.Context, usage *model.Usage, u *model.Suspen
 // resume restarts the stopped units that were not removed, and adds notes to report. Unless force is set, a unit stays
 // stopped if another process has taken its ports.
 func (h *handover) resume(ctx context.Context, force bool, report *model.Result) {
-	h.walk.crossNode.Lock()
-	defer h.walk.crossNode.Unlock()
+	h.walk.pruning.crossNode.Lock()
+	defer h.walk.pruning.crossNode.Unlock()
 	for _, u := range h.suspended {
 		if r := h.findRemoval(u); r != nil {
 			if h.walk.hasStatus(r.scheduled.Index, model.Changed, model.WouldRun) {

@@ -20,17 +20,17 @@ type limit struct {
 // isOverLimit reports whether the run has more removals than `prune.max` allows. The first call counts them, and happens
 // before anything is removed.
 func (w *Walk) isOverLimit(ctx context.Context, ask model.Ask) bool {
-	w.limit.counting.Do(func() { w.limit.excess = w.describeExcess(ctx, ask) })
-	return w.limit.excess != ""
+	w.pruning.limit.counting.Do(func() { w.pruning.limit.excess = w.describeExcess(ctx, ask) })
+	return w.pruning.limit.excess != ""
 }
 
 func (w *Walk) describeExcess(ctx context.Context, ask model.Ask) string {
 	most := w.whole.MaxRemovals
-	if most == nil || w.records.Options.Confirmed || len(w.removals) <= *most {
+	if most == nil || w.pruning.records.Options.Confirmed || len(w.pruning.removals) <= *most {
 		return ""
 	}
 	due := map[model.CreationKey]bool{}
-	for _, r := range w.removals {
+	for _, r := range w.pruning.removals {
 		if !r.countsForLimit() {
 			continue
 		}

@@ -74,7 +74,7 @@ func (w *Walk) markUpstream(n int) map[int]bool {
 
 // findPurge returns the node index of the purge of directory dir, or -1.
 func (w *Walk) findPurge(dir int) int {
-	for _, r := range w.removals {
+	for _, r := range w.pruning.removals {
 		if r.isPurge() && r.scheduled.Dir == dir {
 			return r.scheduled.Index
 		}

@@ -67,9 +67,10 @@ func Predict(ctx context.Context, plan *model.Plan, opts engine.Options) []model
 	return results
 }
 
-// planRemaining plans the nodes not processed yet, and stores the results in w.predictedResults. Later calls do nothing.
+// planRemaining plans the nodes not processed yet, and stores the results in w.pruning.predictedResults. Later calls
+// do nothing.
 func (w *Walk) planRemaining(ctx context.Context, skipGuards bool) {
-	if w.predictedResults != nil {
+	if w.pruning.predictedResults != nil {
 		return
 	}
 	preview := func(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {
@@ -77,7 +78,7 @@ func (w *Walk) planRemaining(ctx context.Context, skipGuards bool) {
 		return engine.Preview(ctx, t)
 	}
 	plan := &model.Plan{Manifest: w.Schedule.Manifest, Whole: w.whole, Memory: w.opts.Memory, Done: w.listEnded()}
-	w.predictedResults = Predict(ctx, plan, engine.Options{Act: preview, SkipGuards: skipGuards})
+	w.pruning.predictedResults = Predict(ctx, plan, engine.Options{Act: preview, SkipGuards: skipGuards})
 }
 
 // isPartOfPair reports whether node n is an opener, a closer, or between the two. Such a node is not rechecked, because its

@@ -14,14 +14,14 @@ import (
 
 // putBack restores the objects that were removed to make room for node n, if its result o shows that it failed.
 func (w *Walk) putBack(ctx context.Context, n int, o *model.Result) {
-	if o.Status == model.Changed || w.pruneNow && leavesPlaceEmpty(o) {
+	if o.Status == model.Changed || w.pruning.pruneNow && leavesPlaceEmpty(o) {
 		w.putBackNeeded(ctx, n, o)
 	}
-	if len(w.removals) == 0 || w.pruneNow || !leavesPlaceEmpty(o) {
+	if len(w.pruning.removals) == 0 || w.pruning.pruneNow || !leavesPlaceEmpty(o) {
 		return
 	}
-	w.crossNode.Lock()
-	defer w.crossNode.Unlock()
+	w.pruning.crossNode.Lock()
+	defer w.pruning.crossNode.Unlock()
 	defer w.run.Project.InputFiles.Pause()()
 	var back []string
 	for _, earlier := range slices.Backward(w.Schedule.Manifest.Order) {
@@ -47,15 +47,15 @@ func (w *Walk) putBackNeeded(ctx context.Context, n int, o *model.Result) {
 	hasMadeRoom := func(r *removal) bool {
 		return r != nil && !r.isPurge() && r.orphan.IsInTheWay && slices.Contains(r.scheduled.Replacements, n)
 	}
-	if !slices.ContainsFunc(w.removals, hasMadeRoom) {
+	if !slices.ContainsFunc(w.pruning.removals, hasMadeRoom) {
 		return
 	}
 	defer w.run.Project.InputFiles.Pause()()
-	w.crossNode.Lock()
-	defer w.crossNode.Unlock()
+	w.pruning.crossNode.Lock()
+	defer w.pruning.crossNode.Unlock()
 	for _, earlier := range slices.Backward(w.Schedule.Manifest.Order) {
 		r := w.removalAt(earlier)
-		if !hasMadeRoom(r) || r.undo == nil || w.records.Options.Exists(r.orphan.Name) {
+		if !hasMadeRoom(r) || r.undo == nil || w.pruning.records.Options.Exists(r.orphan.Name) {
 			continue
 		}
 		user, _, _ := w.findUsers(ctx, model.Ask{}, r.orphan) // the service reports any error itself
@@ -97,7 +97,7 @@ func (r *removal) restore(ctx context.Context) error {
 	if err := undo(context.WithoutCancel(ctx)); err != nil {
 		return err
 	}
-	return r.walk.ledger.Put(r.orphan.Creation)
+	return r.walk.pruning.ledger.Put(r.orphan.Creation)
 }
 
 // backUpRecord saves an ownership record in the backup, so that settle restore restores it along with the file.

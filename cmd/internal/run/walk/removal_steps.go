@@ -77,13 +77,13 @@ func (t *nodeRun) oweRestarts() error {
 func (t *nodeRun) attemptAmongRemovals(ctx context.Context) {
 	w := t.walk
 	w.recheckGuards(ctx, false)
-	stops := w.handover.stopBeforeAttempt(ctx, t)
+	stops := w.pruning.handover.stopBeforeAttempt(ctx, t)
 	t.attempt(ctx)
-	if w.handover.stopForRetry(ctx, t) {
+	if w.pruning.handover.stopForRetry(ctx, t) {
 		stops.areNeeded = true
 		t.attempt(ctx)
 	}
 	t.retryAfterPurges(ctx)
-	w.handover.resumeOrNote(ctx, t, stops)
+	w.pruning.handover.resumeOrNote(ctx, t, stops)
 	w.putBack(ctx, t.task.Index, &t.result)
 }

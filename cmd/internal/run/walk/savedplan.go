@@ -25,7 +25,7 @@ func (r *removal) goesWithShownAccount() bool {
 	if r.isPurge() || !r.orphan.GoesWithAccount {
 		return false
 	}
-	return slices.ContainsFunc(r.walk.removals, func(other *removal) bool {
+	return slices.ContainsFunc(r.walk.pruning.removals, func(other *removal) bool {
 		removesUser := other.object().Kind == model.ObjectUser && !other.isAccountExpiry()
 		return removesUser && other.orphan.ID == r.orphan.ID && r.walk.wasShown(other.resource.ID())
 	})

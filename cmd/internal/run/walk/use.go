@@ -29,8 +29,8 @@ type useCache struct {
 
 // findUsers returns the id of a resource that needs orphan l or, if there is none, the packages that contain l's path.
 func (w *Walk) findUsers(ctx context.Context, ask model.Ask, l *prune.Leftover) (string, []model.Object, error) {
-	w.uses.mu.Lock()
-	defer w.uses.mu.Unlock()
+	w.pruning.uses.mu.Lock()
+	defer w.pruning.uses.mu.Unlock()
 	u, err := w.listUses(ctx, ask)
 	if err != nil {
 		return "", nil, err
@@ -43,7 +43,7 @@ func (w *Walk) findUsers(ctx context.Context, ask model.Ask, l *prune.Leftover) 
 		err = w.findUsedPackages(ctx, u)
 		return u.packages[l.Object], nil, err
 	case model.ObjectPath:
-		if id := u.objects[model.PathObject(w.records.Resolve(l.Name))]; id != "" {
+		if id := u.objects[model.PathObject(w.pruning.records.Resolve(l.Name))]; id != "" {
 			return id, nil, nil
 		}
 		packages, err := w.findPackages(ctx, l)
@@ -59,20 +59,20 @@ func (w *Walk) treatUsersAsOwners(ctx context.Context, ask model.Ask, kind strin
 		if owner := ask.Owner(o); owner != "" || o.Kind != kind {
 			return owner
 		}
-		w.uses.mu.Lock()
-		defer w.uses.mu.Unlock()
+		w.pruning.uses.mu.Lock()
+		defer w.pruning.uses.mu.Unlock()
 		u, _ := w.listUses(ctx, ask) // the service reports any error itself
 		if o.Kind == model.ObjectPath {
-			o = model.PathObject(w.records.Resolve(o.Name))
+			o = model.PathObject(w.pruning.records.Resolve(o.Name))
 		}
 		return u.objects[o]
 	}
 }
 
 // listUses returns the objects that the declared resources currently use. On error the result is partial. The caller must
-// hold w.uses.mu.
+// hold w.pruning.uses.mu.
 func (w *Walk) listUses(ctx context.Context, ask model.Ask) (*uses, error) {
-	cache := &w.uses
+	cache := &w.pruning.uses
 	ended := w.progress.countDeclared()
 	if cache.known != nil && cache.knownAt == ended {
 		return cache.known, nil
@@ -113,7 +113,7 @@ func (w *Walk) addGeneratedUses(u *uses, r *model.Resource) {
 	if r.Footprint.Generates == nil {
 		return
 	}
-	for _, l := range w.records.Leftovers {
+	for _, l := range w.pruning.records.Leftovers {
 		if l.Kind == model.ObjectPath && r.Footprint.Generates.Contains(l.Name, false) {
 			w.addUse(u, model.PathObject(l.Name), r.ID())
 		}
@@ -126,7 +126,7 @@ func isLink(r *model.Resource) bool {
 
 // addNeeds adds the uses that resource types read from the machine, such as the account that a unit runs as.
 func (w *Walk) addNeeds(ctx context.Context, ask model.Ask, u *uses) error {
-	for _, typ := range w.records.Options.Types {
+	for _, typ := range w.pruning.records.Options.Types {
 		var needs map[model.Object]string
 		var err error
 		switch {
@@ -153,7 +153,7 @@ func (w *Walk) describeComingFiles(ctx context.Context) model.ComingFiles {
 		foreseen[o.Name] = o
 	}
 	isPruned := func(name string) bool {
-		return slices.ContainsFunc(w.removals, func(r *removal) bool {
+		return slices.ContainsFunc(w.pruning.removals, func(r *removal) bool {
 			if r.object() != model.PathObject(name) || model.IsPiece(r.orphan.Part) {
 				return false
 			}
@@ -171,7 +171,7 @@ func (w *Walk) addUse(u *uses, o model.Object, id string) {
 		u.objects[o] = id
 		return
 	}
-	spellings := []string{o.Name, w.records.Resolve(o.Name), w.records.Options.EvalSymlinks(o.Name)}
+	spellings := []string{o.Name, w.pruning.records.Resolve(o.Name), w.pruning.records.Options.EvalSymlinks(o.Name)}
 	for _, name := range slices.Compact(spellings) {
 		u.paths = append(u.paths, name)
 		for ; len(name) > 1; name = path.Dir(name) {
@@ -203,22 +203,22 @@ func (w *Walk) findUsedPackages(ctx context.Context, u *uses) error {
 
 // findPackages returns the packages that contain the path of orphan l. The first call looks up all orphans at once.
 func (w *Walk) findPackages(ctx context.Context, l *prune.Leftover) (list []model.Object, err error) {
-	if w.uses.packages == nil {
+	if w.pruning.uses.packages == nil {
 		var paths []string
-		for _, r := range w.removals {
+		for _, r := range w.pruning.removals {
 			if r.object().Kind == model.ObjectPath {
 				paths = append(paths, r.orphan.Name)
 			}
 		}
-		w.uses.packages, err = w.askPackages(ctx, paths)
+		w.pruning.uses.packages, err = w.askPackages(ctx, paths)
 	}
-	return w.uses.packages[l.Name], err
+	return w.pruning.uses.packages[l.Name], err
 }
 
 // askPackages returns the installed packages that contain each of paths.
 func (w *Walk) askPackages(ctx context.Context, paths []string) (map[string][]model.Object, error) {
 	all := map[string][]model.Object{}
-	for _, typ := range w.records.Options.Types {
+	for _, typ := range w.pruning.records.Options.Types {
 		if typ.Usage.Holders == nil || len(paths) == 0 {
 			continue
 		}

@@ -82,7 +82,7 @@ func (d *dueRemoval) chooseRules(ctx context.Context) []waitRule {
 		areBothKeys := isLoginKey(r.orphan.Spec) && isLoginKey(w.node(n).Spec) // the key type decides itself whether one key waits for another
 		return w.Schedule.AffectsLogins(n) && !areBothKeys
 	})
-	if d.accessFailure != "" && !w.pruneNow {
+	if d.accessFailure != "" && !w.pruning.pruneNow {
 		return failedAccessRules
 	}
 	switch {
@@ -97,7 +97,7 @@ func (d *dueRemoval) chooseRules(ctx context.Context) []waitRule {
 // apply evaluates rules in order until one delays the removal, and reports whether any did.
 func (d *dueRemoval) apply(ctx context.Context, rules []waitRule) bool {
 	for _, rule := range rules {
-		if d.walk.pruneNow && !rule.despitePruneNow {
+		if d.walk.pruning.pruneNow && !rule.despitePruneNow {
 			continue
 		}
 		stay := rule.find(ctx, d)
@@ -127,7 +127,7 @@ func skip(d *dueRemoval, stay prune.Stay) bool {
 // failFirst fails the first removal of a run that exceeds `prune.max`, and skips the others because of that failure.
 func failFirst(d *dueRemoval, stay prune.Stay) bool {
 	skip(d, stay)
-	l := &d.walk.limit
+	l := &d.walk.pruning.limit
 	if l.failedID != "" {
 		d.result.RootCause = l.failedID
 		return true

@@ -37,36 +37,43 @@ type Walk struct {
 	opts Options
 
 	// Shortcuts to parts of Schedule.
-	records  *prune.Records
 	whole    *model.Manifest  // includes the resources that are not selected
 	declared []model.Resource // the selected resources, which are the first nodes
 	isPlan   bool
-	pruneNow bool
 	inside   map[string]bool // ids of the resources inside a model.CommandPair
 
-	ledger   *prune.Ledger                        // writes ownership records; nil if the run stores no state
-	recorded func() map[model.Object]string       // caches listFingerprints
-	removals []*removal                           // the nodes after the declared resources
-	owners   map[string]func(model.Object) string // the Ask.Owner function for each resource type
-
-	working   sync.RWMutex // read-locked while a node is checked or applied; see waitUntilAlone
-	crossNode sync.Mutex   // locked while a node stops, starts or restores another node's object
+	working sync.RWMutex // read-locked while a node is checked or applied; see waitUntilAlone
 
 	progress progress
 	stopped  stoppedCommands
-	handover handover
 	guards   guardResults
 	looks    recheckTracker
 	batches  batches
-	uses     useCache
-	limit    limit
 	units    unitWatch
+	pruning  pruning
 
-	outcomes          model.Outcomes            // the planned state, in a plan
+	outcomes    model.Outcomes // the planned state, in a plan
+	secondNotes map[int]string // by node, why the second traversal rechecked it
+}
+
+// pruning is the state that a Walk needs to record which objects settle owns, and to remove the orphans.
+type pruning struct {
+	records  *prune.Records // Schedule.Records
+	pruneNow bool
+	removals []*removal // the nodes after the declared resources
+
+	ledger   *prune.Ledger                        // writes ownership records; nil if the run stores no state
+	recorded func() map[model.Object]string       // caches listFingerprints
+	owners   map[string]func(model.Object) string // the Ask.Owner function for each resource type
+
+	crossNode sync.Mutex // locked while a node stops, starts or restores another node's object
+	handover  handover
+	uses      useCache
+	limit     limit
+
 	packaged          map[string][]model.Object // see findPackaged
 	skippedEdits      sync.Map                  // cache for hasEdit
 	predictedResults  []model.Result            // see planRemaining
-	secondNotes       map[int]string            // by node, why the second traversal rechecked it
 	stoppedByFailFast bool                      // see revokeAccessAfterStop
 }
 
@@ -76,24 +83,24 @@ func New(run *scope.Run, s *schedule.Schedule, opts Options) *Walk {
 		Schedule: s,
 		run:      run,
 		opts:     opts,
-		records:  s.Records,
 		whole:    s.Records.Options.Whole,
 		declared: s.Input.Selected.Resources,
 		isPlan:   s.Input.IsPlan,
-		pruneNow: s.Input.PruneNow,
 		inside:   listInside(s.Input.Selected),
-		owners:   map[string]func(model.Object) string{},
+		pruning: pruning{
+			records: s.Records, pruneNow: s.Input.PruneNow, owners: map[string]func(model.Object) string{},
+		},
 	}
 	w.progress.results = make([]*model.Result, len(s.Manifest.Resources))
 	w.looks.seen = make([]int64, len(s.Manifest.Resources))
 	w.guards.due = map[int]bool{}
-	w.handover.walk = w
-	w.recorded = sync.OnceValue(w.listFingerprints)
+	w.pruning.handover.walk = w
+	w.pruning.recorded = sync.OnceValue(w.listFingerprints)
 	for _, typ := range s.Records.Options.Types {
-		w.owners[typ.Name] = func(o model.Object) string { return s.FindOwner(o, typ.Name, false) }
+		w.pruning.owners[typ.Name] = func(o model.Object) string { return s.FindOwner(o, typ.Name, false) }
 	}
 	for _, r := range s.Removals {
-		w.removals = append(w.removals, newRemoval(w, r))
+		w.pruning.removals = append(w.pruning.removals, newRemoval(w, r))
 	}
 	return w
 }
@@ -102,8 +109,8 @@ func New(run *scope.Run, s *schedule.Schedule, opts Options) *Walk {
 // error, is not nil, no further resource is processed.
 func (w *Walk) Run(ctx context.Context, stop error) (results []model.Result, err error) {
 	if w.opts.Engine.RemembersState && stop == nil {
-		w.ledger, stop = w.records.Open(w.opts.Engine.Journal, w.Schedule.Manifest)
-		w.ledger.OnDrop = w.backUpRecord
+		w.pruning.ledger, stop = w.pruning.records.Open(w.opts.Engine.Journal, w.Schedule.Manifest)
+		w.pruning.ledger.OnDrop = w.backUpRecord
 	}
 	if stop != nil {
 		stopped, cancel := context.WithCancelCause(ctx)
@@ -111,7 +118,7 @@ func (w *Walk) Run(ctx context.Context, stop error) (results []model.Result, err
 		ctx = stopped
 	}
 	w.recheckEarlierScripts(ctx)
-	w.handover.loadSuspended()
+	w.pruning.handover.loadSuspended()
 	w.findPackaged(ctx)
 
 	opts := w.opts.Engine
@@ -135,7 +142,7 @@ func (w *Walk) Run(ctx context.Context, stop error) (results []model.Result, err
 		err = w.revokeAccessAfterStop(ctx, opts)
 	}
 
-	w.handover.finish(ctx)
+	w.pruning.handover.finish(ctx)
 	w.reportEarlyPurges()
 	if err == nil {
 		err = w.walkAgain(ctx)
