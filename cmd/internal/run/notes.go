@@ -1,0 +1,27 @@
+package run
+
+import (
+	"context"
+
+	"github.com/settle-cm/settle/cmd/internal/mode"
+)
+
+// addNotes adds the notes and warnings that follow the last pass to the report, in the order in which they are printed.
+// Most have a note_ file. Two of those files need a later stage: compareGathered follows the verification, and
+// notePlanAsInput is part of saving a plan.
+func (r *run) addNotes(ctx context.Context) error {
+	r.scope.NoteFullDisk()
+	r.warnOfOrphanedRefreshes()
+	r.noteUnrequestedWriters()
+	r.noteMissedOutputs()
+	r.noteOrphanedOutputs(ctx)
+	r.addControllerNotes()
+	err := r.announceOnce() // handles only the notes above
+
+	report := &r.l.Report
+	report.Warnings = append(report.Warnings, r.last.Notes...)
+	if r.Mode == mode.Plan {
+		report.Warnings = append(report.Warnings, noteMissingDirs(r.last.Schedule.Manifest, r.last.Decisions)...)
+	}
+	return err
+}
