@@ -3,7 +3,6 @@ package run
 import (
 	"context"
 	"errors"
-	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/run/scope"
@@ -26,18 +25,17 @@ func (j *Request) AcquireOrWait(ctx context.Context, l *scope.Project, announce 
 	m, refused := j.newRun(l, nil).acquireState(ctx)
 	j.acquired = &acquisition{m, refused}
 	if refused == nil {
-		if !j.hasOutdatedFacts(l, m) {
+		if !j.hasOutdatedFacts(l, m) || !j.Wait.TakeReread() {
 			return false
 		}
 		_ = m.abandon() // nothing was written
-		j.Wait.Rereads++
 		return true
 	}
 	held, isHeld := errors.AsType[*journal.Held](refused.Err)
 	if !isHeld || !j.Wait.Allows(l.Source.Dir, &held.Holder) {
 		return false
 	}
-	j.Wait.HasMetRun = true
+	j.Wait.NoteOtherRun()
 	announce(j.Wait.Describe(l.Whole, held))
 	if l.Store.AwaitRelease(ctx, j.Wait.Deadline, &held.Holder) {
 		return true
@@ -51,9 +49,5 @@ func (j *Request) AcquireOrWait(ctx context.Context, l *scope.Project, announce 
 // hasOutdatedFacts reports whether a competing run has written to the journal between the reading of the facts and the lock.
 func (j *Request) hasOutdatedFacts(l *scope.Project, m *runState) bool {
 	position, hasFacts := j.lookedAt[l]
-	isOutdated := hasFacts && m.locked != nil && position != m.journalPosition
-	// A short run may have come and gone unseen. The limit ends the loop of a fact that calls settle, and so writes each time.
-	const maxRereads = 20
-	mayBeCompetitor := j.Wait.HasMetRun || j.Wait.Rereads < maxRereads
-	return isOutdated && mayBeCompetitor && time.Now().Before(j.Wait.Deadline)
+	return hasFacts && m.locked != nil && position != m.journalPosition
 }

@@ -3,7 +3,6 @@ package schedule
 import (
 	"fmt"
 	"path"
-	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/run/prune"
 	"github.com/settle-cm/settle/model"
@@ -30,8 +29,8 @@ func removalSuffix(l *prune.Leftover) string {
 	case l.Kind == model.ObjectGrants:
 		return "grants"
 	case l.Kind == model.ObjectMembership:
-		_, group, _ := strings.Cut(l.Name, " ")
-		return group
+		_, inGroup := prune.SplitAccount(l.Name)
+		return inGroup
 	case l.Kind == model.ObjectUnit && l.Part != model.Whole:
 		return l.Part
 	case path.Base(l.Name) == path.Base(ref.Name) || model.IsPiece(l.Part):

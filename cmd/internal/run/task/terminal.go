@@ -2,30 +2,25 @@ package task
 
 import (
 	"cmp"
-	"context"
 
+	"github.com/settle-cm/settle/cmd/internal/run/foreground"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/engine"
-	"github.com/settle-cm/settle/providers/proc"
 )
 
 // offerTerminal wraps act so that each command which runs alone can read settle's terminal. The commands of a role are written
-// to run unattended, and get none. Neither does a call in the background, because a read would stop it.
+// to run unattended, and get none.
 func (s *Selections) offerTerminal(act engine.Act) engine.Act {
-	var mayOverlap map[string]bool
+	excluded := map[string]bool{}
 	if cmp.Or(s.call.Parallel, s.run.Project.Whole.Parallel) > 1 {
-		mayOverlap = findUnordered(s.manifest)
+		excluded = findUnordered(s.manifest)
 	}
-	return func(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {
-		o, rest := act(ctx, t)
-		if rest == nil || mayOverlap[t.ID] || len(t.Resource.Instances) > 0 {
-			return o, rest
-		}
-		return o, func(ctx context.Context, stage model.Stage) model.Result {
-			stage.OffersTerminal = proc.IsInForeground()
-			return rest(ctx, stage)
+	for n := range s.manifest.Resources {
+		if r := &s.manifest.Resources[n]; len(r.Instances) > 0 {
+			excluded[r.ID()] = true
 		}
 	}
+	return foreground.OfferTerminal(act, excluded)
 }
 
 // findUnordered returns the ids of the resources that the graph does not order against every other resource.

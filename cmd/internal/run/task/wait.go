@@ -2,6 +2,7 @@ package task
 
 import (
 	"fmt"
+	"math"
 	"os"
 	"time"
 
@@ -13,24 +14,36 @@ import (
 // defaultWait is how long a call without --lock-timeout waits for the lock.
 const defaultWait = 10 * time.Minute
 
+// maxRereads limits how often a call that has seen no other run begins anew. A short run may have come and gone
+// unseen, but a fact that calls settle also writes to the journal, and does so each time.
+const maxRereads = 20
+
 // Wait decides for which holders of the lock a call waits. One Wait serves all attempts of the call. A nil Wait allows none.
 type Wait struct {
-	Deadline  time.Time
-	HasMetRun bool // the call has seen another run with the lock
-	Rereads   int  // how often the call has begun anew because its facts were outdated
+	Deadline time.Time
 
-	isExplicit bool // --lock-timeout is given
+	rereadsLeft int  // see TakeReread
+	isExplicit  bool // --lock-timeout is given
 }
 
 // NewWait returns the Wait for the value of --lock-timeout, which is nil without the flag. It returns nil for 0.
 func NewWait(timeout *time.Duration) *Wait {
 	switch {
 	case timeout == nil:
-		return &Wait{Deadline: time.Now().Add(defaultWait)}
+		return &Wait{Deadline: time.Now().Add(defaultWait), rereadsLeft: maxRereads}
 	case *timeout <= 0:
 		return nil
 	}
-	return &Wait{Deadline: time.Now().Add(*timeout), isExplicit: true}
+	return &Wait{Deadline: time.Now().Add(*timeout), rereadsLeft: maxRereads, isExplicit: true}
+}
+
+// NoteOtherRun records that the call has seen another run with the lock. Only the deadline then limits TakeReread.
+func (w *Wait) NoteOtherRun() { w.rereadsLeft = math.MaxInt }
+
+// TakeReread reports whether the call may begin anew because its facts are outdated, and counts that attempt.
+func (w *Wait) TakeReread() bool {
+	w.rereadsLeft--
+	return w.rereadsLeft >= 0 && time.Now().Before(w.Deadline)
 }
 
 // Allows reports whether a call of the manifest in dir waits for holder.

@@ -33,7 +33,7 @@ func ReviewAccess(ctx context.Context, r *Record, isForced bool, opts Options) (
 	kept.Reentries = whole.Reentries
 	for _, s := range rest.Report.Stayed {
 		// A plan refuses some steps only because their account does not exist yet.
-		isDue := func(o model.Result) bool { return o.ID == s.ID && (HasWork(o) || s.Reason == needsRemovedAccount) }
+		isDue := func(o model.Result) bool { return o.ID == s.ID && (HasWork(o) || s.NeedsAccount) }
 		if s.NeedsOnly && slices.ContainsFunc(whole.Results, isDue) {
 			kept.IDs = append(kept.IDs, s.ID)
 		}
@@ -62,8 +62,6 @@ func (c *choice) listKeptOut(ctx context.Context) map[string]bool {
 	return names
 }
 
-const needsRemovedAccount = "it needs an account that stays removed"
-
 // keepForRemovedAccount keeps an object whose snapshot names an account that is not restored. Otherwise a file would
 // go to root, and the step of a cron job would fail.
 func (c *choice) keepForRemovedAccount(cand *candidate) *model.Stayed {
@@ -74,8 +72,8 @@ func (c *choice) keepForRemovedAccount(cand *candidate) *model.Stayed {
 	if !slices.ContainsFunc(list(cand.item.Former), func(name string) bool { return c.keptOut[name] }) {
 		return nil
 	}
-	stayed := cand.stay(needsRemovedAccount)
-	stayed.NeedsOnly = true
+	stayed := cand.stay("it needs an account that stays removed")
+	stayed.NeedsOnly, stayed.NeedsAccount = true, true
 	return stayed
 }
 
