@@ -7,6 +7,8 @@ import (
 	"strconv"
 	"strings"
 	"syscall"
+
+	"github.com/settle-cm/settle/providers/replace"
 )
 
 // Error says why the state cannot be read or written, and what to do next.
@@ -21,18 +23,13 @@ func (e *Error) Error() string { return e.Message }
 // Unwrap returns the cause.
 func (e *Error) Unwrap() error { return e.Err }
 
-// IsDiskFull reports whether a write has failed for lack of space or quota.
-func IsDiskFull(err error) bool {
-	return errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT)
-}
-
 const adviceStateDir = "; name another directory with --state-dir"
 
 // explain returns the error for an operation on a file or directory of the state.
 func (s Store) explain(do, path string, err error) error {
 	why := causeText(err)
 	switch {
-	case IsDiskFull(err):
+	case replace.IsDiskFull(err):
 		return &Error{fmt.Sprintf("cannot %s: %s (%s)", do, why, path), err}
 	case errors.Is(err, errRemoved):
 		return &Error{fmt.Sprintf("cannot %s: %s: %s; deliver them with settle apply --refresh REF", do, path, why), err}

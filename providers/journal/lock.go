@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/providers/replace"
 )
 
 // Held is the error of a lock that another settle holds.
@@ -204,7 +205,7 @@ func (j *Journal) start(s Store) error {
 	j.pending = j.missingRecords(readHolder(text))
 	err = j.self.writeTo(j.lock)
 	// A task may free disk space, so it runs even if the holder cannot be written. The flock works without the holder.
-	if mayFreeSpace := j.self.IsTask && IsDiskFull(err); err != nil && !mayFreeSpace {
+	if mayFreeSpace := j.self.IsTask && replace.IsDiskFull(err); err != nil && !mayFreeSpace {
 		return s.explain("save state", j.lock.Name(), err)
 	}
 	if j.self.Run != "" {

@@ -127,6 +127,11 @@ func SyncDir(dir string) error {
 	return nil
 }
 
+// IsDiskFull reports whether a write has failed for lack of space or quota.
+func IsDiskFull(err error) bool {
+	return errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT)
+}
+
 // ExplainError returns an error of a write without operation and path, and with the next
 // step.
 func ExplainError(err error) error {
@@ -136,7 +141,7 @@ func ExplainError(err error) error {
 		return fmt.Errorf("%w: make its directory first", err)
 	case errors.Is(err, fs.ErrPermission), errors.Is(err, syscall.EROFS):
 		return fmt.Errorf("%w: choose a place that you may write to", err)
-	case errors.Is(err, syscall.ENOSPC), errors.Is(err, syscall.EDQUOT):
+	case IsDiskFull(err):
 		return fmt.Errorf("%w: make room there", err)
 	case errors.Is(err, syscall.EISDIR):
 		return fmt.Errorf("%w: name a file in it", err)

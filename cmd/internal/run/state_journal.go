@@ -9,6 +9,7 @@ import (
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/engine"
 	"github.com/settle-cm/settle/providers/journal"
+	"github.com/settle-cm/settle/providers/replace"
 )
 
 // runJournal is the journal as a run under the lock writes to it.
@@ -40,7 +41,7 @@ func (j *runJournal) Append(records []model.Record, durable bool) error {
 
 // mayStartWithoutState reports whether a task goes on although the disk is too full for the manifest's first state.
 func (r *run) mayStartWithoutState(refused *exit.Refusal) bool {
-	if refused == nil || !journal.IsDiskFull(refused) {
+	if refused == nil || !replace.IsDiskFull(refused) {
 		return false
 	}
 	if snap, err := r.l.Store.Read(); err != nil || snap.Found {

@@ -7,7 +7,7 @@ import (
 	"path/filepath"
 
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
-	"github.com/settle-cm/settle/providers/journal"
+	"github.com/settle-cm/settle/providers/replace"
 )
 
 // receive unpacks the controller's files into this run's temporary directory. The archive is cached until an apply uses it,
@@ -17,7 +17,7 @@ func (s *Site) receive() error {
 		return nil
 	}
 	err := s.fetch(true)
-	if journal.IsDiskFull(err) { // the files may fit if the archive is not cached
+	if replace.IsDiskFull(err) { // the files may fit if the archive is not cached
 		return s.fetch(false)
 	}
 	return err

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/settle-cm/settle/model"
-	"github.com/settle-cm/settle/providers/journal"
+	"github.com/settle-cm/settle/providers/replace"
 )
 
 // A task such as `clean` has to run on a full disk, because it frees the space. So a write that fails for lack of space
@@ -13,7 +13,7 @@ import (
 // SkipsRecord reports whether a task goes on although it could not write the records of the resources with these ids.
 // err is the error of that write, and may be nil.
 func (r *Run) SkipsRecord(err error, ids ...string) bool {
-	if !r.Rules.SurvivesFullDisk || !journal.IsDiskFull(err) || slices.ContainsFunc(ids, r.needsRecord) {
+	if !r.Rules.SurvivesFullDisk || !replace.IsDiskFull(err) || slices.ContainsFunc(ids, r.needsRecord) {
 		return false
 	}
 	r.fullDisk.CompareAndSwap(nil, &err)
