@@ -89,3 +89,18 @@ func TestRefusedFactSaysWhyAndQuotesNothing(t *testing.T) {
 		}
 	}
 }
+
+func TestFactEncodings(t *testing.T) {
+	t.Parallel()
+	for text, want := range map[string]string{
+		"\uFEFFé\r\n":            "é <nil>",
+		"\xff\xfe\xe9\x00\n\x00": "é <nil>",
+		"\xff\xfe\xe9\x00\n":     "<nil> it is not UTF-8 text",
+		"\uFEFF\xe9":             "<nil> it is not UTF-8 text",
+	} {
+		v, err := outside.ParseFact(text, "text", nil)
+		if got := fmt.Sprintf("%v %v", v, err); got != want {
+			t.Errorf("%q: got %s, want %s", text, got, want)
+		}
+	}
+}
