@@ -32,8 +32,8 @@ func newPositionKey(s *schedule.Schedule, n int) positionKey {
 	return key
 }
 
-// add numbers the resources of one walk. decisions has a result for each node of s.Manifest. The ids in concurrent
-// come last.
+// add numbers the resources of one walk. decisions has a result for each node of s.Manifest. The commands of a
+// task's concurrent phase come last.
 func (p *positions) add(s *schedule.Schedule, decisions []model.Result, concurrent map[string]bool) {
 	if p.byKey == nil {
 		p.byKey = make(map[positionKey]position, len(decisions))

@@ -149,7 +149,8 @@ type runOrder struct {
 	last     []int // the resource itself, or the member of a group that runs last; -1 for a group without members
 }
 
-// newRunOrder returns the order of m. The commands in concurrent start last, and have no order among themselves.
+// newRunOrder returns the order of m. The commands of the concurrent phase start last, and have no order among
+// themselves.
 func newRunOrder(m *model.Manifest, concurrent map[string]bool) runOrder {
 	o := runOrder{m: m, position: make([]int, len(m.Resources)), last: make([]int, len(m.Resources))}
 	for at, n := range m.Order {

@@ -29,7 +29,7 @@ type selection struct {
 }
 
 // ExpandSteps sets the selections, and returns all their names. Call it after the early facts are read, which may
-// selection a group off, or add matches to a pattern.
+// turn a group off, or add matches to a pattern.
 func (c *Call) ExpandSteps(m *model.Manifest) []string {
 	c.selections, c.named = nil, map[string]bool{}
 	for _, id := range c.typed {
