@@ -189,7 +189,7 @@ func (l *loaded) noteEarlyFact(all []model.Resource, r *model.Resource) {
 	if !isFact || reader.IsLate() {
 		return
 	}
-	if r.Spec.About().Guarded { // the fact has `command`, and not `file`
+	if r.Spec.About().Spawns { // the fact has `command`, and not `file`
 		return
 	}
 	for _, e := range r.Upstream {

@@ -46,8 +46,8 @@ func essenceOf(m *model.Manifest) essence {
 		r.Evaluated, r.Unevaluated = model.Digest{}, model.Digest{}
 		// The directory of an included file is rendered as a cwd, which counts as used.
 		r.Footprint.Uses = slices.DeleteFunc(slices.Clone(r.Footprint.Uses), func(path string) bool { return path == about.Cwd })
-		r.Footprint.Review, r.Footprint.CheckAhead, r.Footprint.ListScripts = nil, nil, nil // functions are never equal
-		r.Footprint.HasGuard = nil
+		r.Footprint.Review, r.Footprint.ListScripts = nil, nil // functions are never equal
+		r.Guards = nil
 		r.Footprint.Reads = slices.Clone(r.Footprint.Reads)
 		for i := range r.Footprint.Reads {
 			r.Footprint.Reads[i].Match = nil // functions are never equal; Pattern says the same

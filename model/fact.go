@@ -66,10 +66,6 @@ type Waiting struct {
 	HasUndoCommand bool // it is an `exec` whose `undo` is a command
 	LacksUndo      bool // it is an `exec` that makes a change, and has no `undo`
 
-	// Guard evaluates `onlyif` and `unless` of the enclosing role instances. If they skip the resource, the facts are not
-	// needed. It may be nil.
-	Guard func(context.Context, Ask) (Decision, error)
-
 	After  []string // ids of the resources with pending changes that the facts depend on
 	Unread []string // names of the facts that this run is not allowed to read
 	Err    error    // set if reading one of the facts failed
@@ -82,12 +78,7 @@ func (w *Waiting) About() About {
 
 // Check returns the fact's error if reading it failed. Otherwise it reports that the resource may change, and after which
 // resources the fact will be known.
-func (w *Waiting) Check(ctx context.Context, ask Ask) (Decision, error) {
-	if w.Guard != nil && ask.Refresh != Yes {
-		if allowed, err := w.Guard(ctx, ask); err != nil || !allowed.Act {
-			return allowed, err
-		}
-	}
+func (w *Waiting) Check(context.Context, Ask) (Decision, error) {
 	if w.Err != nil {
 		return Decision{}, w.Err
 	}

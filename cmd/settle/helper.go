@@ -80,7 +80,7 @@ func (c *helperInputCommand) run(a *app) []exit.Ending {
 		if refused == nil {
 			var input []byte
 			var err error
-			if input, err = provision.Prepare(context.Background(), r.Spec); err == nil {
+			if input, err = provision.Prepare(context.Background(), r); err == nil {
 				a.print(input)
 				return nil
 			}

@@ -176,6 +176,9 @@ func (g *pairing) shareFacts(p *pair) {
 		own.Facts = append(own.Facts, closer.Facts...)
 	case opener.Off == "":
 		opener.Spec = &model.Waiting{Facts: slices.Clone(closer.Facts), Surroundings: opener.Spec.About().Surroundings}
+		if opener.Guards != nil {
+			opener.Guards.Inherited = nil // they run once the facts are read
+		}
 	}
 }
 

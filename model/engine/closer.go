@@ -47,7 +47,7 @@ func (w *walk) adaptCloser(p *pair, t Task) Task {
 	if lacksFact(t.Resource) {
 		return t
 	}
-	c := &closing{Spec: withoutGuards(t.Resource.Spec), isOpen: w.mustClose(p.closer), reason: "closes " + p.Opener, early: p.early}
+	c := &closing{Spec: t.Resource.Spec, isOpen: w.mustClose(p.closer), reason: "closes " + p.Opener, early: p.early}
 	t.Resource = withSpec(t.Resource, c)
 	t.Ask.Owed = slices.DeleteFunc(t.Ask.Owed, func(o model.OwedRefresh) bool { return o.IsCleanup })
 	if c.isOpen || len(t.Ask.Owed)+len(t.Ask.RefreshedBy) == 0 {
@@ -242,7 +242,7 @@ func (w *walk) staysClosed(ctx context.Context, spec *opening, checked *model.Re
 	if spec.recheck == nil {
 		return false
 	}
-	switch d, err := spec.Spec.Check(ctx, *spec.recheck); {
+	switch d, err := spec.declared.Check(ctx, *spec.recheck); {
 	case ctx.Err() != nil:
 		endWith(checked, model.Interrupted, context.Cause(ctx))
 	case err != nil:

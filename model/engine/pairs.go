@@ -145,19 +145,12 @@ func (w *walk) adaptToPairs(t Task) Task {
 	return t
 }
 
-// withSpec returns a copy of r with another Spec.
+// withSpec returns a copy of r with another Spec, and without Resource.Guards. An `exec` keeps its own guards, which
+// are part of its Spec.
 func withSpec(r *model.Resource, spec model.Spec) *model.Resource {
 	copied := *r
-	copied.Spec = spec
+	copied.Spec, copied.Guards = spec, nil
 	return &copied
-}
-
-// withoutGuards returns spec without the guards of its role instances. An `exec` keeps its own guards.
-func withoutGuards(spec model.Spec) model.Spec {
-	if guarded, ok := spec.(model.Guarded); ok {
-		return withoutGuards(guarded.Unguarded())
-	}
-	return spec
 }
 
 func lacksFact(r *model.Resource) bool {

@@ -47,7 +47,7 @@ func (s *site) load(commands string) (*model.Manifest, model.Problems) {
 		for _, path := range b.Texts("onlyif") {
 			c.guards.Commands = append(c.guards.Commands, model.Guard{Property: "onlyif", Command: path})
 		}
-		b.Footprint.CheckAhead = checkSiteAhead
+		b.Footprint.CheckAhead = model.AheadAsCommand
 		_, c.removes, _ = strings.Cut(strings.Join(b.Texts("closes"), ""), "#")
 		return c
 	}
@@ -101,13 +101,6 @@ func (c *siteCommand) Check(ctx context.Context, ask model.Ask) (model.Decision,
 		return 1, nil
 	}
 	return guards.Decide(ctx, ask)
-}
-
-// checkSiteAhead follows the rules of an exec for model.Footprint.CheckAhead.
-func checkSiteAhead(ctx context.Context, spec model.Spec, ask model.Ask) (d model.Decision, isAlways bool, err error) {
-	ask.SkipGuards = true
-	d, err = spec.Check(ctx, ask)
-	return d, len(d.Read) == 0 && ask.Refresh != model.Yes && ask.Unfinished == "", err
 }
 
 func (c *siteCommand) Run(ctx context.Context, _ model.Stage) (model.Effect, error) {

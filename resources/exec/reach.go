@@ -10,9 +10,6 @@ import (
 // isBound is set if the digest of its `inputs` includes the path of the checkout, so
 // that a success in one checkout makes it due in the other checkout.
 func DescribeReach(spec model.Spec) (isStandalone, isBound bool) {
-	if guarded, ok := spec.(model.Guarded); ok { // by a role instance
-		return DescribeReach(guarded.Unguarded())
-	}
 	c, ok := spec.(*command)
 	if !ok {
 		return false, false

@@ -27,7 +27,7 @@ func Count(counts map[string]Counts, m *model.Manifest, results []model.Result) 
 	paused = map[string]bool{}
 	for i := range results {
 		result := &results[i]
-		site, ok := Site(m.Resources[i].Spec)
+		site, ok := Site(&m.Resources[i])
 		if !ok || !result.Acted {
 			continue
 		}
@@ -51,11 +51,18 @@ func Count(counts map[string]Counts, m *model.Manifest, results []model.Result) 
 	return paused
 }
 
-// Site returns the site of a provision, for metrics; false for a resource of another type.
-func Site(spec model.Spec) (site string, ok bool) {
-	s, ok := spec.(*server)
+// Site returns the site of a provision, for metrics; false if findServer finds none.
+func Site(r *model.Resource) (site string, ok bool) {
+	s, ok := findServer(r)
 	if !ok {
 		return "", false
 	}
 	return s.site, true
+}
+
+// findServer returns the Spec of a provision. It returns false for another type, and for a provision in a role instance
+// that has guards.
+func findServer(r *model.Resource) (*server, bool) {
+	s, ok := r.Spec.(*server)
+	return s, ok && !r.IsGuarded()
 }

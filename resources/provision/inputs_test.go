@@ -32,7 +32,7 @@ func TestPrepareReturnsTheInputAndWritesNothing(t *testing.T) {
 	s := newSite(t)
 	newIssuer(s)
 	server, command := s.loadSpecs(ed25519, resources.World{})
-	text, err := provision.Prepare(t.Context(), server)
+	text, err := provision.Prepare(t.Context(), &model.Resource{Spec: server})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -42,10 +42,10 @@ func TestPrepareReturnsTheInputAndWritesNothing(t *testing.T) {
 	if _, err := os.Stat(s.path("state")); err == nil || s.tree() != "" {
 		t.Error("a key was stored")
 	}
-	if _, err := provision.Prepare(t.Context(), command); err == nil {
+	if _, err := provision.Prepare(t.Context(), &model.Resource{Spec: command}); err == nil {
 		t.Error("Prepare accepts an exec resource")
 	}
-	if _, ok := provision.Site(command); ok {
+	if _, ok := provision.Site(&model.Resource{Spec: command}); ok {
 		t.Error("Site accepts an exec resource")
 	}
 }
@@ -54,7 +54,7 @@ func TestDenyListStopsACertificateRequest(t *testing.T) {
 	for name, pattern := range map[string]string{"a plain expression": `^node1\.`, "an expression between slashes, as in Choria": `/^node1\./`} {
 		t.Run(name, func(t *testing.T) {
 			server, _ := newSite(t).loadSpecs("features: [pki]\ncert_deny_list: ['"+pattern+"']", resources.World{})
-			if _, err := provision.Prepare(t.Context(), server); err == nil || !strings.Contains(err.Error(), "no certificate is requested") {
+			if _, err := provision.Prepare(t.Context(), &model.Resource{Spec: server}); err == nil || !strings.Contains(err.Error(), "no certificate is requested") {
 				t.Errorf("error %v", err)
 			}
 		})

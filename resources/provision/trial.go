@@ -12,8 +12,8 @@ import (
 
 // Prepare returns the exact input that the helper of a provision would get now. It writes
 // nothing: where the server has no keys yet, the input has temporary ones.
-func Prepare(ctx context.Context, spec model.Spec) ([]byte, error) {
-	s, ok := spec.(*server)
+func Prepare(ctx context.Context, r *model.Resource) ([]byte, error) {
+	s, ok := findServer(r)
 	if !ok {
 		return nil, errors.New("it is no provision")
 	}

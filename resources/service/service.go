@@ -39,7 +39,7 @@ func Type(opts Options) model.Type {
 		Decode: func(b *model.Body) model.Spec {
 			s := &service{machine: shared, declaration: decode(b), ref: b.Ref, isTask: b.IsTask}
 			shared.declare(s, b)
-			b.Footprint.CheckAhead = checkAhead
+			b.Footprint.CheckAhead = model.AheadReadsState
 			return s
 		},
 		Remove:    shared.remove,
@@ -136,13 +136,6 @@ func (s *service) refuseSecondName(unit, id string) error {
 // isRivalOf is false for two tasks, each of which acts at its place.
 func (s *service) isRivalOf(other *service) bool {
 	return other.ref != s.ref && !(other.isTask && s.isTask)
-}
-
-// checkAhead implements model.Footprint.CheckAhead. It does not set Ask.SkipGuards, because Check would then not read the
-// unit's state.
-func checkAhead(ctx context.Context, spec model.Spec, ask model.Ask) (d model.Decision, isAlways bool, err error) {
-	d, err = spec.Check(ctx, ask)
-	return d, false, err
 }
 
 // Check asks the service manager for the unit's state and compares it with the

@@ -45,7 +45,7 @@ func readTally(path string, m *model.Manifest, store journal.Store) *Tally {
 func listSites(m *model.Manifest) []string {
 	sites := map[string]bool{}
 	for i := range m.Resources {
-		if site, ok := provision.Site(m.Resources[i].Spec); ok {
+		if site, ok := provision.Site(&m.Resources[i]); ok {
 			sites[site] = true
 		}
 	}

@@ -32,7 +32,7 @@ type use struct {
 	instance *instance // the declared instance; nil if this declaration was dropped
 	scope    *eval.Scope
 	given    map[string]given
-	guard    *guard // nil without `onlyif` and `unless`
+	guard    *model.InstanceGuard // nil without `onlyif` and `unless`
 
 	declared model.Digest // digest of common properties such as `require`; zero inside a role
 

@@ -96,7 +96,7 @@ func (s *spec) Read(ctx context.Context) model.Reading { return s.ask(ctx) }
 func (s *spec) Form() []byte { return s.form }
 
 func (s *spec) About() model.About {
-	return model.About{Guarded: true, Inputs: s.inputs, Environ: s.environ}
+	return model.About{Spawns: true, Inputs: s.inputs, Environ: s.environ}
 }
 
 func (*spec) Check(context.Context, model.Ask) (model.Decision, error) { return model.Decision{}, nil }

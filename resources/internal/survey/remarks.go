@@ -81,9 +81,9 @@ func (s *survey) nameDiffering(ctx context.Context) {
 // differs reports whether r needs a change. It returns false if r has `onlyif` or `unless`, because a scan never runs the
 // manifest's commands.
 func (s *survey) differs(ctx context.Context, r *model.Resource) bool {
-	if r.Spec == nil || r.Spec.About().Guarded {
+	if r.Spec == nil || r.IsGuarded() {
 		return false
 	}
-	d, err := r.Spec.Check(ctx, model.Ask{ID: r.ID(), LastState: s.ask.Memory.LastStateOf(r), SkipGuards: true, Preview: true})
+	d, err := r.Check(ctx, model.Ask{ID: r.ID(), LastState: s.ask.Memory.LastStateOf(r), SkipGuards: true, Preview: true})
 	return err == nil && d.Act && d.Unread == nil
 }

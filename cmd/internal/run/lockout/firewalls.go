@@ -55,6 +55,6 @@ func lacksRules(ctx context.Context, w resources.World, name string) bool {
 	if err != nil || loaded.Manifest == nil {
 		return false
 	}
-	decision, err := loaded.Manifest.Resources[0].Spec.Check(ctx, model.Ask{})
+	decision, err := loaded.Manifest.Resources[0].Check(ctx, model.Ask{})
 	return err == nil && decision.Act
 }

@@ -32,7 +32,7 @@ func (s *Supervisor) startStoppedServices(ctx context.Context) {
 // `onlyif` or `unless` are excluded, because guards are not evaluated during a hold.
 func (s *Supervisor) mayStart(r *model.Resource) bool {
 	shouldRun := r.Footprint.Switches != nil && r.Footprint.Refresh != nil
-	if !shouldRun || r.Spec.About().Guarded {
+	if !shouldRun || r.IsGuarded() {
 		return false
 	}
 	wasRunning := false
@@ -115,7 +115,7 @@ func (s *Supervisor) findPendingWork(ctx context.Context, skipped []*model.Resou
 		if !schedule.RunsScript(r) {
 			continue
 		}
-		result := runAlone(ctx, model.Resource{Ref: r.Ref, Tries: 1, Spec: r.Spec}, preview)
+		result := runAlone(ctx, model.Resource{Ref: r.Ref, Tries: 1, Guards: r.Guards, Spec: r.Spec}, preview)
 		if result.Reversal != nil && result.Reversal.Remainder != "" {
 			return r.ID() + " has work left: " + result.Reversal.Remainder
 		}

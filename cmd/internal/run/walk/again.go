@@ -208,7 +208,7 @@ func (s *secondWalk) skipsCommand(t *engine.Task) bool {
 	switch {
 	case !first.Acted, !about.Unconditional, t.Resource.Pair != nil:
 		return false
-	case about.Guarded: // its role instance has a guard
+	case t.Resource.IsGuarded(): // its role instance has a guard
 		return false
 	case about.Check: // read-only, and must test the second traversal's changes
 		return false

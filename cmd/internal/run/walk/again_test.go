@@ -123,7 +123,7 @@ func TestWhichCommandsRunInBothWalks(t *testing.T) {
 		acts: "exec#sync; remove file#old; exec#assemble; exec#sync",
 	}, {
 		name:     "so does the guard of its instance",
-		declared: []declared{assemble, {id: "exec#sync", about: model.About{Guarded: true}}}, departed: old,
+		declared: []declared{assemble, {id: "exec#sync", edit: addInstanceGuard}}, departed: old,
 		acts: "exec#sync; remove file#old; exec#assemble; exec#sync",
 	}, {
 		name:     "a test of the configuration also judges the rebuilt file",
@@ -191,4 +191,9 @@ func TestTheEndOfATurn(t *testing.T) {
 		name:     "a reboot follows checks that pass",
 		declared: []declared{reboot}, acts: "exec#reboot",
 	}})
+}
+
+func addInstanceGuard(r *model.Resource) {
+	passes := func(context.Context, model.Ask) (model.Decision, error) { return model.Decision{Act: true}, nil }
+	r.Guards = &model.GuardSet{Inherited: [][]*model.InstanceGuard{{model.NewInstanceGuard(passes)}}}
 }

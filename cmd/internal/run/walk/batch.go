@@ -67,7 +67,10 @@ func (w *Walk) beginBatches(ctx context.Context, isSecondLook bool, isChecked fu
 	for n := range w.declared {
 		r := w.node(n)
 		spec, ok := r.Spec.(model.Batchable)
-		if !ok || r.Off != "" || !isChecked(n) {
+		if !ok || r.IsGuarded() { // an object must not be read before its guards have passed
+			continue
+		}
+		if r.Off != "" || !isChecked(n) {
 			continue
 		}
 		if b.types[r.Type] == nil {

@@ -103,7 +103,7 @@ func (w *Walk) isDueNow(ctx context.Context, n int) bool {
 	t := engine.Task{Resource: w.node(n), Index: n, Ask: w.askAfter(n, &w.Decisions[n])}
 	t.Ask.IsRepeated = true
 	w.prepare(ctx, &t)
-	d, err := t.Resource.Spec.Check(ctx, t.Ask)
+	d, err := t.Resource.Check(ctx, t.Ask)
 	if _, isUnready := errors.AsType[model.UnreadyError](err); isUnready { // for example, while its server restarts
 		return false
 	}

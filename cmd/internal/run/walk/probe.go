@@ -12,11 +12,16 @@ import (
 // Some decisions need the result of a resource's Check before or after the resource is processed. probe checks one
 // resource, and Predict checks several in dependency order.
 
+// checker is a declared *model.Resource, whose Check runs its guards, or the model.Spec of a removal step.
+type checker interface {
+	Check(context.Context, model.Ask) (model.Decision, error)
+}
+
 // probe calls a resource's Check out of order. It changes nothing, but callers may act on the result: the handover stops
 // the listed units, and a purge deletes the entries that its directory listed.
-func probe(ctx context.Context, spec model.Spec, ask model.Ask) (model.Decision, error) {
+func probe(ctx context.Context, target checker, ask model.Ask) (model.Decision, error) {
 	ask.IsAside = true
-	return spec.Check(ctx, ask)
+	return target.Check(ctx, ask)
 }
 
 // prepare fills in t for a Check out of order, of either a declared resource or a removal.
@@ -32,7 +37,7 @@ func (w *Walk) prepare(ctx context.Context, t *engine.Task) {
 func (w *Walk) probeDeclared(ctx context.Context, n int, ask model.Ask) (model.Decision, error) {
 	t := engine.Task{Resource: w.node(n), Index: n, Ask: ask}
 	w.prepare(ctx, &t)
-	return probe(ctx, t.Resource.Spec, t.Ask)
+	return probe(ctx, t.Resource, t.Ask)
 }
 
 // askAfter returns the Check input for rechecking resource n, which finished with result o.
