@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/settle-cm/settle/providers/tokens"
 	"github.com/settle-cm/settle/resources/provision/contract"
 )
 
@@ -85,7 +86,7 @@ func (s *server) verifyToken(m *material) (err error) {
 			return fmt.Errorf("verify the provisioning token: %w", err)
 		}
 	}
-	claims, err := s.w.Tokens.Verify(m.provisioning, key)
+	claims, err := tokens.Verify(m.provisioning, key)
 	if err != nil {
 		return fmt.Errorf("verify the provisioning token %s: %w", s.jwt, err)
 	}

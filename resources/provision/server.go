@@ -16,13 +16,6 @@ import (
 	"github.com/settle-cm/settle/resources/provision/contract"
 )
 
-// Tokens verifies and signs JSON web tokens.
-type Tokens struct {
-	Verify    func(token, key string) (claims []byte, err error)
-	Sign      func(contract.Token, contract.Signer) (string, error)
-	IsCurrent func(token string, want contract.Token, by contract.Signer) (bool, error)
-}
-
 // Options are what the type needs from the program around it.
 type Options struct {
 	Ask        func(context.Context, model.Command) (model.Exit, error) // one exchange: the reply, or the reason of its absence
@@ -36,8 +29,7 @@ type Options struct {
 	Disk       disk.Functions
 	UID, GID   func(name string) (uint32, error)
 	Diff       func(from, to, before, after string, redact model.Redactor) string
-	Redact     model.Redactor // removes the secrets of the manifest; nil: there are none
-	Tokens     Tokens
+	Redact     model.Redactor                        // removes the secrets of the manifest; nil: there are none
 	Budget     *budget.Budget                        // for loading the manifest; may be nil
 	Facts      func(context.Context) ([]byte, error) // of this machine, as a JSON object
 	Now        func() time.Time

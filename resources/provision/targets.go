@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/settle-cm/settle/providers/tokens"
 	"github.com/settle-cm/settle/resources/provision/contract"
 )
 
@@ -26,11 +27,11 @@ func (s *server) targets(a *answer) ([]target, error) {
 	r, m := a.reply, a.material
 	list := []target{{path: s.dir, mode: 0o755, dir: true}}
 	if s.features.Ed25519 {
-		tokens, err := s.tokenTargets(a)
+		signed, err := s.tokenTargets(a)
 		if err != nil {
 			return nil, err
 		}
-		list = append(list, tokens...)
+		list = append(list, signed...)
 	}
 	list = append(list, s.credentialTargets(r, m)...)
 	policies, err := s.policyTargets(a)
@@ -80,8 +81,8 @@ func (s *server) tokenTargets(a *answer) ([]target, error) {
 
 // token returns the claims of the server's token: defaults, then the configuration,
 // then the claims of the reply.
-func (s *server) token(r *contract.Reply, m *material) contract.Token {
-	t := contract.Token{Identity: s.identity, Org: "choria", Collectives: []string{"mcollective"}, PublicKey: m.public}
+func (s *server) token(r *contract.Reply, m *material) tokens.Token {
+	t := tokens.Token{Identity: s.identity, Org: "choria", Collectives: []string{"mcollective"}, PublicKey: m.public}
 	if r.Configuration["plugin.security.provider"] == "choria" {
 		t.Collectives = []string{"choria"}
 	}
@@ -123,19 +124,19 @@ func splitList(text string) []string {
 
 // signer reads the issuer's key and token. It reads them each time, so that they can
 // be replaced during a run.
-func (s *server) signer() (contract.Signer, error) {
+func (s *server) signer() (tokens.Signer, error) {
 	text, err := s.read(s.signingKey)
 	if err != nil {
-		return contract.Signer{}, fmt.Errorf("read jwt_signing_key: %w", err)
+		return tokens.Signer{}, fmt.Errorf("read jwt_signing_key: %w", err)
 	}
 	seed, err := parseSeed(text)
 	if err != nil {
-		return contract.Signer{}, fmt.Errorf("read jwt_signing_key %s: %w", s.signingKey, err)
+		return tokens.Signer{}, fmt.Errorf("read jwt_signing_key %s: %w", s.signingKey, err)
 	}
-	by := contract.Signer{Seed: seed}
+	by := tokens.Signer{Seed: seed}
 	if s.signingToken != "" {
 		if by.Token, err = s.read(s.signingToken); err != nil {
-			return contract.Signer{}, fmt.Errorf("read jwt_signing_token: %w", err)
+			return tokens.Signer{}, fmt.Errorf("read jwt_signing_token: %w", err)
 		}
 	}
 	return by, nil

@@ -34,8 +34,8 @@ func (s *server) chooseToken(a *answer, installed string) error {
 		return err
 	}
 	want, token := s.token(a.reply, a.material), installed
-	if isCurrent, _ := s.w.Tokens.IsCurrent(installed, want, by); !isCurrent { // Sign returns the same error
-		if token, err = s.w.Tokens.Sign(want, by); err != nil {
+	if isCurrent, _ := tokens.IsCurrent(installed, want, by); !isCurrent { // Sign returns the same error
+		if token, err = tokens.Sign(want, by); err != nil {
 			return fmt.Errorf("sign the server's token: %w", err)
 		}
 	}

@@ -1,4 +1,4 @@
-package contract
+package tokens
 
 import (
 	"crypto/ed25519"
