@@ -9,15 +9,14 @@ import (
 	"github.com/settle-cm/settle/providers/files"
 	"github.com/settle-cm/settle/providers/unpack"
 	"github.com/settle-cm/settle/resources/archive"
-	"github.com/settle-cm/settle/resources/internal/accounts"
 	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
 // archives returns the download and unpack functions for the `archive` type.
 func (w World) archives(env *kit.Env, purged, copies *sync.Map, treeOwners *kit.TreeOwners, units unitLoader) archive.Options {
 	return archive.Options{
-		Disk: files.Disk(), Download: (&fetch.Client{Open: files.OpenSource}).Functions(), Format: unpack.Format,
-		UID: accounts.UID, GID: accounts.GID, StateDir: w.StateDir, Purged: purged, Copies: copies, TreeOwners: treeOwners, Redact: w.Redact,
+		Disk: files.Disk(), Download: (&fetch.Client{Open: files.OpenSource}).Functions(),
+		StateDir: w.StateDir, Purged: purged, Copies: copies, TreeOwners: treeOwners, Redact: w.Redact,
 		BackupDir: w.backupDir(), ForbidsCopies: w.ForbidsCopies, RedactState: w.RedactState,
 		DeclaresSecret: env.SecretFiles.Has,
 		Stage: func(path string, purge bool) (archive.Staging, error) {

@@ -9,6 +9,7 @@ import (
 	"github.com/settle-cm/settle/providers/apt"
 	"github.com/settle-cm/settle/providers/dnf"
 	"github.com/settle-cm/settle/providers/facts"
+	"github.com/settle-cm/settle/providers/proc"
 	"github.com/settle-cm/settle/providers/system"
 	"github.com/settle-cm/settle/resources/internal/kit"
 	"github.com/settle-cm/settle/resources/internal/repository"
@@ -19,7 +20,7 @@ import (
 func packageManagers(env *kit.Env, sources *declaredSources) pkg.Options {
 	a := newApt(env)
 	d := dnf.Manager{
-		Programs: packages.Programs{Run: env.Run, Command: env.System, Explain: dnf.FirstError},
+		Programs: packages.Programs{Run: proc.Run, Command: env.System, Explain: dnf.FirstError},
 		Holder:   system.LockHolder, Process: system.DescribeProcess, Files: system.Stamp,
 	}
 	return pkg.Options{
@@ -75,7 +76,7 @@ func repositories(env *kit.Env) model.Type {
 
 func newApt(env *kit.Env) apt.Manager {
 	return apt.Manager{
-		Programs: packages.Programs{Run: env.Run, Command: env.System, Explain: apt.FirstError},
+		Programs: packages.Programs{Run: proc.Run, Command: env.System, Explain: apt.FirstError},
 		Holder:   system.LockHolder, Files: system.Stamp,
 	}
 }

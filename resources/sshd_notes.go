@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/providers/proc"
 	"github.com/settle-cm/settle/resources/internal/kit"
 	"github.com/settle-cm/settle/resources/internal/login/guess"
 	"github.com/settle-cm/settle/resources/internal/login/sshd"
@@ -57,7 +58,7 @@ func (a sshdAdviser) compareWithSocket(ctx context.Context, declared []netip.Add
 	}
 	cmd := a.env.System([]string{"systemctl", "show", "--property=Listen", "--value", "ssh.socket"})
 	cmd.Reply, cmd.Timeout = model.MaxReply, time.Minute
-	exit, _ := a.env.Run(ctx, cmd) // if systemctl fails, report nothing
+	exit, _ := proc.Run(ctx, cmd) // if systemctl fails, report nothing
 	listen := strings.Fields(strings.ReplaceAll(string(exit.Reply), "(Stream)", ""))
 	for _, want := range declared {
 		if len(listen) > 0 && !slices.ContainsFunc(listen, func(have string) bool { return isSameListener(want, have) }) {

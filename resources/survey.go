@@ -5,8 +5,6 @@ import (
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/files"
-	"github.com/settle-cm/settle/providers/posix"
-	"github.com/settle-cm/settle/providers/proc"
 	"github.com/settle-cm/settle/providers/system"
 	"github.com/settle-cm/settle/resources/internal/kit"
 	"github.com/settle-cm/settle/resources/internal/survey"
@@ -43,5 +41,5 @@ func listAdmins(ctx context.Context, types []model.Type) (names []string) {
 func newReadingEnv(w World) *kit.Env {
 	commands := newCommands(w)
 	child := func(argv []string) model.Command { return commands.New(model.Base{Dir: "/"}, argv) }
-	return &kit.Env{Disk: files.Disk(), Run: proc.Run, System: system.Commands(child), LookPath: proc.LookPath, Join: posix.Join, Root: true}
+	return &kit.Env{Disk: files.Disk(), System: system.Commands(child), Root: true}
 }

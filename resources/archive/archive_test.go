@@ -30,10 +30,8 @@ import (
 	"github.com/settle-cm/settle/model/engine"
 	"github.com/settle-cm/settle/providers/fetch"
 	"github.com/settle-cm/settle/providers/files"
-	"github.com/settle-cm/settle/providers/unpack"
 	"github.com/settle-cm/settle/resources"
 	"github.com/settle-cm/settle/resources/archive"
-	"github.com/settle-cm/settle/resources/file"
 )
 
 // site is a directory with an archive that is declared again and again, what was
@@ -274,7 +272,7 @@ func TestKeptArchiveIsReadOnlyWhenItChanged(t *testing.T) { // whatever its size
 		reads++
 		return files.Open(path)
 	}
-	s.types = []model.Type{archive.Type(archive.Options{Disk: functions, Download: (&fetch.Client{}).Functions(), Format: unpack.Format})}
+	s.types = []model.Type{archive.Type(archive.Options{Disk: functions, Download: (&fetch.Client{}).Functions()})}
 	one := s.release("1.tar.gz", map[string]string{"x": "one"})
 	s.step(model.Changed, "missing", 1, one, "path: DIR/kept.tar.gz")
 	reads = 0
@@ -489,8 +487,7 @@ func TestOwnerWithoutTheRightFailsBeforeTheDownload(t *testing.T) {
 		}
 		return model.NotPermitted(errors.New(refusal))
 	}
-	options := archive.Options{Disk: functions, Download: (&fetch.Client{}).Functions(), Format: unpack.Format}
-	options.UID, options.GID = file.Owners()
+	options := archive.Options{Disk: functions, Download: (&fetch.Client{}).Functions()}
 	s.types = []model.Type{archive.Type(options)}
 	properties := []string{s.release("1.tar.gz", map[string]string{"x": "one"}), "path: DIR/kept.tar.gz, owner: 12"}
 	if planned := s.walk(engine.Preview, properties...); !slices.Contains(planned.Warnings, refusal) {
@@ -541,7 +538,7 @@ func TestDownloadThatTakesTooLongEnds(t *testing.T) {
 func TestProgressOfADownloadIsOutput(t *testing.T) {
 	s := newSite(t)
 	client := fetch.Client{ProgressEvery: 1}
-	s.types = []model.Type{archive.Type(archive.Options{Disk: files.Disk(), Download: client.Functions(), Format: unpack.Format})}
+	s.types = []model.Type{archive.Type(archive.Options{Disk: files.Disk(), Download: client.Functions()})}
 	s.step(model.Changed, "missing", 1, s.release("1.tar.gz", map[string]string{"x": "one"}), "path: DIR/kept.tar.gz")
 	if len(s.output) == 0 || !strings.HasPrefix(s.output[0], "downloaded ") {
 		t.Errorf("%q", s.output)

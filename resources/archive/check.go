@@ -357,5 +357,5 @@ func (a *archive) findOwners(v *view) {
 		}
 		return &id
 	}
-	v.uid, v.gid = find(a.owner, a.UID), find(a.group, a.GID)
+	v.uid, v.gid = find(a.owner, accounts.UID), find(a.group, accounts.GID)
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
 	"github.com/settle-cm/settle/model/download"
+	"github.com/settle-cm/settle/providers/unpack"
 )
 
 const formats = "settle reads tar, tar.gz, tgz, tar.bz2, tar.xz, tar.zst and zip"
@@ -160,7 +161,7 @@ func (a *archive) fileName() string {
 // decodeFormat finds the format: that of path, else that of url. Many URLs end in a
 // word such as "download", and then the content says what it is.
 func (a *archive) decodeFormat(b *model.Body) {
-	ofURL, ofPath := a.Format(a.request.Address()), a.Format(a.path)
+	ofURL, ofPath := unpack.Format(a.request.Address()), unpack.Format(a.path)
 	if a.format = ofPath; a.path == "" || ofPath == "" {
 		a.format = ofURL
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/shelltext"
+	"github.com/settle-cm/settle/providers/posix"
 	"github.com/settle-cm/settle/providers/shell"
 	"github.com/settle-cm/settle/resources/exec/internal/scripts"
 )
@@ -152,7 +153,7 @@ func (c *command) showArguments() string {
 		words[i] = c.w.Commands.Redact.Redact(word) // before quoting, which could split a secret
 	}
 	if c.shell {
-		return "\n# " + allArguments + ": " + c.w.Join(words)
+		return "\n# " + allArguments + ": " + posix.Join(words)
 	}
-	return " " + c.w.Join(words)
+	return " " + posix.Join(words)
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/providers/shell"
 )
 
 // runner answers for processes: it notes what it was asked to run, and ends as told.
@@ -57,24 +58,12 @@ func pairs(kv ...string) model.Value {
 	return v
 }
 
-// words stands for the posix provider: splits at blanks, refuses a pipe.
-func words(line string, _ []model.Placeholder) ([]string, error) {
-	if strings.Contains(line, "|") {
-		return nil, errors.New("| is a shell operator")
-	}
-	return strings.Fields(line), nil
-}
-
 func options(r *runner, environ ...string) Options {
-	none := func(string, []model.Placeholder) []model.Advice { return nil }
 	return Options{
 		Inputs:   Inputs{Key: func(bool) []byte { return nil }},
 		Run:      r.run,
 		LookPath: func(name, _ string, _ []string) (string, error) { return name, nil },
-		Posix:    Provider{Argv: words, Warnings: none},
-		Shell:    Provider{Argv: func(s string, _ []model.Placeholder) ([]string, error) { return []string{"/bin/sh", "-c", s}, nil }, Warnings: none},
-		Fill:     func(_ []string, text string, _ []model.Placeholder) (string, error) { return text, nil },
-		Join:     func(argv []string) string { return strings.Join(argv, " ") },
+		Texts:    &shell.Texts{},
 		Commands: NewCommands(Inherited{Environ: environ, RunID: "r1", Grace: time.Second}),
 	}
 }
@@ -297,8 +286,8 @@ func TestDecodeRefusesMistakes(t *testing.T) {
 		{"blank command", "command", "command is empty", map[string]model.Value{"command": text("  ")}},
 		{"empty list", "command", "command is empty", map[string]model.Value{"command": list()}},
 		{"list for a shell", "command", "a list of words is for provider: posix", map[string]model.Value{"command": list("a"), "provider": text("shell")}},
-		{"the provider's word", "command", "| is a shell operator", map[string]model.Value{"command": text("a | b")}},
-		{"in a guard", "onlyif", "| is a shell operator", map[string]model.Value{"onlyif": text("a | b")}},
+		{"the provider's word", "command", `"|" would be an argument: no shell reads this command`, map[string]model.Value{"command": text("a | b")}},
+		{"in a guard", "onlyif", `"|" would be an argument: no shell reads this command`, map[string]model.Value{"onlyif": text("a | b")}},
 		{"shell and posix", "shell", "shell is given beside provider: posix", map[string]model.Value{"shell": list("/bin/bash", "-c"), "provider": text("posix")}},
 		{"relative path", "path", `"." is not an absolute directory`, map[string]model.Value{"path": list("/bin", ".")}},
 		{"two directories in an item", "path", `"/a:/b" is more than one directory`, map[string]model.Value{"path": list("/a:/b")}},

@@ -7,8 +7,6 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/settle-cm/settle/model"
-	"github.com/settle-cm/settle/providers/posix"
-	"github.com/settle-cm/settle/providers/shell"
 )
 
 // filled is a text with a value in place of each %, as the loader hands it over.
@@ -18,15 +16,6 @@ func filled(s string, values ...string) model.Value {
 		v.Placeholders.Items = append(v.Placeholders.Items, model.Placeholder{Text: value, Expr: "${var.x}"})
 	}
 	return v
-}
-
-// real are options with the providers that split and quote.
-func real(r *runner) Options {
-	opts := options(r)
-	opts.Posix = Provider{Argv: posix.Argv, Warnings: posix.Warnings}
-	opts.Shell = Provider{Argv: new(shell.Texts).Argv, Warnings: shell.Warnings}
-	opts.Fill, opts.Join = new(shell.Texts).Fill, posix.Join
-	return opts
 }
 
 // What runs has the values in it, as data, and what is shown can be pasted.
@@ -48,7 +37,7 @@ func TestValuesInCommandsAreFilled(t *testing.T) {
 			r := &runner{ends: exits(0)}
 			guard := filled("test %", hostile)
 			tt.values["unless"] = model.Value{Shape: model.List, Items: []model.Value{guard}}
-			spec := declare(t, real(r), tt.values)
+			spec := declare(t, options(r), tt.values)
 			if _, err := spec.Run(t.Context(), model.Stage{}); err != nil {
 				t.Fatal(err)
 			}
@@ -85,7 +74,7 @@ func TestValuesThatAreNotSafeAreRefused(t *testing.T) {
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			b := body(t, tt.values)
-			Type(real(&runner{})).Decode(b)
+			Type(options(&runner{})).Decode(b)
 			var got []string
 			for _, p := range b.Problems {
 				got = append(got, p.Property+": "+p.Message+"; "+p.Suggestion)
@@ -100,7 +89,7 @@ func TestValuesThatAreNotSafeAreRefused(t *testing.T) {
 // Whatever form a provider gives to a secret, the command that is shown has never had it.
 func TestSecretsAreNotPutIntoTheShownCommand(t *testing.T) {
 	const value = "a$b`c\"d"
-	opts := real(&runner{ends: exits(1)})
+	opts := options(&runner{ends: exits(1)})
 	opts.Commands.Redact = func() func([]byte, bool) []byte { // knows the value as it is, and no other form
 		return func(chunk []byte, _ bool) []byte { return []byte(strings.ReplaceAll(string(chunk), value, "***")) }
 	}

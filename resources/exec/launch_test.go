@@ -17,7 +17,7 @@ type values = map[string]model.Value
 
 // withProcesses returns options that start real processes.
 func withProcesses() Options {
-	opts := real(&runner{})
+	opts := options(&runner{})
 	opts.Run, opts.LookPath = proc.Run, proc.LookPath
 	opts.Commands = NewCommands(Inherited{Environ: []string{"PATH=/usr/bin:/bin"}, RunID: "r1"})
 	return opts

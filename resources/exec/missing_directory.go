@@ -11,6 +11,7 @@ import (
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/spelling"
+	inputfiles "github.com/settle-cm/settle/providers/inputs"
 )
 
 // checkDirectories returns an error if no input matches a file, and the directory of a pattern is missing. After such a typo, the
@@ -25,12 +26,11 @@ func (f *fileCheck) checkDirectories(d *model.Decision) error {
 	if len(f.now.files.ListPaths()) > 0 {
 		return nil
 	}
-	i := &f.command.inputs
 	for _, pattern := range f.now.files.Unmatched {
-		if !i.IsPattern(pattern) {
+		if !inputfiles.IsPattern(pattern) {
 			continue
 		}
-		base := i.Base(pattern)
+		base := inputfiles.Base(pattern)
 		if _, err := os.Stat(joinDir(f.dir, base)); errors.Is(err, fs.ErrNotExist) {
 			return fmt.Errorf("no input matches a file, and the directory %s of %s is missing; %s", base, pattern, adviseOnDirectory(f.dir, base, pattern))
 		}

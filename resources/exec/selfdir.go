@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/model"
+	inputfiles "github.com/settle-cm/settle/providers/inputs"
 )
 
 // normalizeSelfDirs returns d with the directories of ${self.dir} as the digest of the command includes them: relative for a
@@ -32,7 +33,7 @@ func (i *inputs) makeRelativeToCwd(b *model.Body, item string) string {
 		return item
 	}
 	if !dirs.Contains(i.cwd) {
-		if isExcluded || i.IsPattern(dirs.MakeRelative(path)) { // the name of the checkout may contain wildcards
+		if isExcluded || inputfiles.IsPattern(dirs.MakeRelative(path)) { // the name of the checkout may contain wildcards
 			return strings.TrimSuffix(item, path) + dirs.Replace(path, escapeWildcards)
 		}
 		return item

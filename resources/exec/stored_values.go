@@ -3,6 +3,8 @@ package exec
 import (
 	"encoding/json"
 	"strings"
+
+	"github.com/settle-cm/settle/providers/posix"
 )
 
 // MapStoredValues returns a stored rollback command (model.Subject.Detail) in which change has replaced each value
@@ -42,6 +44,6 @@ func (c *command) rebuildCommandLine() {
 		}
 	}
 	if c.text.filled == "" && len(c.argv) > 0 {
-		c.text.filled = c.w.Join(c.argv)
+		c.text.filled = posix.Join(c.argv)
 	}
 }

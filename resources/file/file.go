@@ -21,12 +21,6 @@ import (
 type Options struct {
 	Disk     disk.Functions
 	Download download.Functions
-	Run      func(context.Context, model.Command) (model.Exit, error)
-	LookPath func(name, dir string, path []string) (string, error)
-	// Argv splits a command line into words.
-	Argv func(line string, placeholders []model.Placeholder) ([]string, error)
-	// Join returns words as text that a shell would split into the same words.
-	Join func(argv []string) string
 	// Command builds a child command from its words.
 	Command func(base model.Base, argv []string) model.Command
 	// SearchPath returns the directories in which Command's programs are looked for.

@@ -2,12 +2,8 @@ package file
 
 import (
 	"github.com/settle-cm/settle/model"
-	"github.com/settle-cm/settle/resources/internal/accounts"
 	"github.com/settle-cm/settle/resources/internal/kit"
 )
-
-// Owners returns the uid and gid lookup functions, for use by other resource types.
-func Owners() (uid, gid func(name string) (uint32, error)) { return accounts.UID, accounts.GID }
 
 // Unified returns a unified diff of two strings, redacted and limited in size. It returns "" if they are equal.
 func Unified(from, to, before, after string, redact model.Redactor) string {

@@ -8,7 +8,7 @@ import (
 // Type returns the file type.
 func Type(opts Options) model.Type {
 	w := &world{Options: opts, env: &kit.Env{
-		Disk: opts.Disk, Run: opts.Run, Command: opts.Command, SearchPath: opts.SearchPath, LookPath: opts.LookPath, Argv: opts.Argv, Join: opts.Join,
+		Disk: opts.Disk, Command: opts.Command, SearchPath: opts.SearchPath,
 		Key: opts.Key, Redact: opts.Redact, RedactState: opts.RedactState, StateDir: opts.StateDir, BackupDir: opts.BackupDir,
 	}}
 	if opts.Disk.ExpectLabels != nil {

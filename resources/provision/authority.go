@@ -57,7 +57,7 @@ func (s *server) checkAuthorityExpiry(applied *contract.Reply) (notes, warnings 
 		expiry = findAuthorityExpiry(certificate, ca)
 	}
 	const advice = "; renew the CA, and let the helper return it"
-	switch left := expiry.Sub(s.w.Now()); {
+	switch left := expiry.Sub(time.Now()); {
 	case expiry.IsZero(), left > expiryNotice:
 		return nil, nil
 	case left < 0:
@@ -79,7 +79,7 @@ func (s *server) guardAuthority(r *contract.Reply, changes []change) error {
 	}
 	last := slices.MaxFunc(roots, func(a, b *x509.Certificate) int { return a.NotAfter.Compare(b.NotAfter) })
 	replacesCA := findReplaced(caFile) >= 0
-	if replacesCA && s.w.Now().After(last.NotAfter) {
+	if replacesCA && time.Now().After(last.NotAfter) {
 		return fmt.Errorf("refusing to install the reply's ca: it expired on %s; renew the CA, and let the helper return it", formatExpiry(last.NotAfter))
 	}
 	if !replacesCA && findReplaced(certificateFile) < 0 {
@@ -131,7 +131,7 @@ const adviceOnChain = "let the helper sign with that ca, and return the whole ch
 // isTrusted reports whether a certificate has not expired, and chains to a part of ca that has not expired.
 func (s *server) isTrusted(certificate, ca string) bool {
 	chain, _ := contract.ParseCertificates(certificate)
-	now := s.w.Now()
+	now := time.Now()
 	return len(chain) > 0 && chain[0].NotAfter.After(now) && findAuthorityExpiry(certificate, ca).After(now)
 }
 

@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/providers/proc"
 )
 
 // stateShutdown is the last state of a server that the helper had shut down.
@@ -37,7 +38,7 @@ func (s *server) command(ctx context.Context, stage model.Stage, property string
 	cmd := s.process(argv, commandTimeout)
 	setVariables(&cmd, env)
 	cmd.Output = stage.Output
-	exit, err := stage.Record(s.w.Run)(ctx, cmd)
+	exit, err := stage.Record(proc.Run)(ctx, cmd)
 	effect.Began = effect.Began || exit.Began
 	effect.Warnings = append(effect.Warnings, exit.Warnings...)
 	switch {

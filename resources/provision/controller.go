@@ -2,14 +2,17 @@ package provision
 
 import (
 	"context"
+	"crypto/rand"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/secret"
+	"github.com/settle-cm/settle/resources/exec"
 	"github.com/settle-cm/settle/resources/provision/contract"
 )
 
@@ -45,7 +48,7 @@ func (invalidReplyError) Brief() string {
 func (s *server) localize(on model.Controller) *server {
 	local := *s
 	local.w = &world{Options: s.w.Options}
-	local.w.Command = func(base model.Base, argv []string) model.Command { return s.w.ControllerCommand(on, base, argv) }
+	local.w.Command = func(base model.Base, argv []string) model.Command { return newControllerCommand(on, base, argv) }
 	for _, path := range []*string{&local.base.Dir, &local.verify, &local.signingKey, &local.signingToken, &local.pauseFile} {
 		*path = on.Localize(*path)
 	}
@@ -145,7 +148,7 @@ func stripReply(a *answer) {
 
 // judgeForHost reports whether the host may write the files of a reply in this run. The host judges the reply too.
 func (s *server) judgeForHost(r *contract.Reply, situation contract.Situation) (mayApply bool, err error) {
-	situation.Now = s.w.Now()
+	situation.Now = time.Now()
 	if chain, _ := contract.ParseCertificates(r.Certificate); len(chain) > 0 && !s.features.PKI && r.Key == "" {
 		situation.Key = chain[0].PublicKey // only the host can compare the certificate with its installed key
 	}
@@ -161,4 +164,11 @@ func (s *server) judgeForHost(r *contract.Reply, situation contract.Situation) (
 func listRepeated(secrets []string, r *contract.Reply) []string {
 	text := fmt.Sprintln(r.Msg, r.Configuration, r.ActionPolicies, r.OPAPolicies)
 	return slices.DeleteFunc(slices.Clone(secrets), func(value string) bool { return !strings.Contains(text, value) })
+}
+
+// newControllerCommand returns the command of a helper on the controller. The controller has no run id, so a random tag
+// identifies the helper's processes.
+func newControllerCommand(on model.Controller, base model.Base, argv []string) model.Command {
+	inherited := exec.Inherited{Environ: on.Environ, CleanEnv: on.CleanEnv, Grace: on.Grace, RunID: rand.Text()}
+	return exec.NewCommands(inherited).New(base, argv)
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/settle-cm/settle/model/budget"
 	"github.com/settle-cm/settle/model/disk"
 	"github.com/settle-cm/settle/model/spelling"
+	"github.com/settle-cm/settle/providers/posix"
 	"github.com/settle-cm/settle/resources/provision/contract"
 )
 
@@ -50,7 +51,7 @@ func (w *world) decode(b *model.Body) model.Spec {
 		s.timeout = &timeout
 	}
 	if s.helper = w.words(b, "helper"); len(s.helper) > 0 {
-		s.text = w.Join(s.helper)
+		s.text = posix.Join(s.helper)
 	} else if !b.Has("helper") {
 		b.Refuse("helper", "a provision needs a helper", "name the program that answers for this server")
 	}
@@ -82,10 +83,10 @@ func (w *world) words(b *model.Body, property string) []string {
 		}
 		return argv
 	}
-	argv, err := w.Argv(v.Text, v.Placeholders.Each())
+	argv, err := posix.Argv(v.Text, v.Placeholders.Each())
 	if err == nil {
 		if v.Placeholders != nil {
-			v.Placeholders.Filled = w.Join(argv)
+			v.Placeholders.Filled = posix.Join(argv)
 		}
 		return argv
 	}

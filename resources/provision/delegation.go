@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/providers/proc"
 )
 
 // helperPlace is where the helper runs in this run. All values but onHost belong to helper_on: controller.
@@ -78,7 +79,7 @@ func (s *server) noteControllerFiles(isPlan bool) []string {
 	if !isPlan || len(s.helper) == 0 {
 		return notes
 	}
-	if _, err := s.w.LookPath(s.helper[0], s.base.Dir, s.w.Command(s.base, s.helper).Path); err != nil {
+	if _, err := proc.LookPath(s.helper[0], s.base.Dir, s.w.Command(s.base, s.helper).Path); err != nil {
 		notes = append(notes, "the controller cannot run the helper: "+err.Error())
 	}
 	for _, file := range s.listRequiredFiles() {

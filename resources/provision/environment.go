@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/providers/proc"
 )
 
 func (s *server) decodeEnvironment(b *model.Body) {
@@ -40,6 +41,6 @@ func (s *server) findHelper() error {
 	}
 	cmd := model.Command{Path: s.w.SearchPath(s.base)}
 	setVariables(&cmd, s.env)
-	_, err := s.w.LookPath(s.helper[0], s.base.Dir, cmd.Path)
+	_, err := proc.LookPath(s.helper[0], s.base.Dir, cmd.Path)
 	return err
 }

@@ -11,6 +11,8 @@ import (
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/secret"
+	"github.com/settle-cm/settle/providers/helper"
+	"github.com/settle-cm/settle/providers/proc"
 	"github.com/settle-cm/settle/resources/provision/contract"
 )
 
@@ -132,10 +134,10 @@ func (s *server) runHelper(ctx context.Context, stage model.Stage, a *answer) (e
 	cmd := s.process(s.helper, helperTimeout)
 	cmd.Stdin, cmd.Started = a.input, stage.Started
 	cmd.Redact = both(cmd.Redact, a.mask)
-	start := s.w.Now()
+	start := time.Now()
 	a.tried = true
-	if a.exit, err = s.w.Ask(ctx, cmd); a.exit.Began {
-		a.took = max(s.w.Now().Sub(start), 1)
+	if a.exit, err = helper.Asker(proc.Run)(ctx, cmd); a.exit.Began {
+		a.took = max(time.Now().Sub(start), 1)
 	}
 	if err == nil {
 		a.reply, err = contract.ParseReply(a.exit.Reply, cmd.Redact.Redact)
@@ -146,7 +148,7 @@ func (s *server) runHelper(ctx context.Context, stage model.Stage, a *answer) (e
 // judge returns the verdict on a reply to this machine.
 func (s *server) judge(a *answer, noUpgrade bool) (contract.Verdict, error) {
 	situation := contract.Situation{
-		Identity: s.identity, Now: s.w.Now(), Features: s.features, Version: a.version, NoUpgrade: noUpgrade,
+		Identity: s.identity, Now: time.Now(), Features: s.features, Version: a.version, NoUpgrade: noUpgrade,
 		Directory: s.dir,
 	}
 	if s.runsHelperHere() {

@@ -12,6 +12,8 @@ import (
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
 	"github.com/settle-cm/settle/model/secret"
+	"github.com/settle-cm/settle/resources/file"
+	"github.com/settle-cm/settle/resources/internal/accounts"
 )
 
 // change is a target whose file differs.
@@ -54,14 +56,14 @@ func (s *server) compare(targets []target) ([]change, error) {
 // owners returns the ids of the declared owner and group, nil for undeclared ones.
 func (s *server) owners() (uid, gid *uint32, err error) {
 	if s.owner != "" {
-		id, err := s.w.UID(s.owner)
+		id, err := accounts.UID(s.owner)
 		if err != nil {
 			return nil, nil, err
 		}
 		uid = &id
 	}
 	if s.group != "" {
-		id, err := s.w.GID(s.group)
+		id, err := accounts.GID(s.group)
 		if err != nil {
 			return nil, nil, err
 		}
@@ -209,7 +211,7 @@ func (s *server) renderDiff(changes []change, mask *secret.Redactor) string {
 		case c.secret && (c.replace || c.gone):
 			fmt.Fprintf(&b, "--- %s\n+++ %s\n%s\n", from, to, hidden)
 		case c.replace || c.gone:
-			b.WriteString(redactConfiguration(s.w.Diff(from, to, c.before, after, both(s.w.Redact, mask))))
+			b.WriteString(redactConfiguration(file.Unified(from, to, c.before, after, both(s.w.Redact, mask))))
 		}
 	}
 	return mask.Redact(b.String())

@@ -32,7 +32,7 @@ func (s *server) noteDueCertificate(a *answer) []string {
 		return nil
 	}
 	installed := s.readCertificate(a.reply)
-	if s.describeFault(a, installed) != "" || !isDue(installed, s.w.Now()) {
+	if s.describeFault(a, installed) != "" || !isDue(installed, time.Now()) {
 		return nil
 	}
 	return []string{"the helper returns no certificate, and the installed certificate expires on " + formatExpiry(installed.NotAfter) +
@@ -67,7 +67,7 @@ func (s *server) describeFault(a *answer, installed *x509.Certificate) string {
 		return "none is installed: the server cannot start"
 	case !contract.EqualKeys(key.Public(), installed.PublicKey):
 		return "the installed certificate is for another key: the server cannot start"
-	case s.w.Now().After(installed.NotAfter):
+	case time.Now().After(installed.NotAfter):
 		return "the installed certificate expired on " + formatExpiry(installed.NotAfter) + ": the server cannot connect"
 	}
 	return ""

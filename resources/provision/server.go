@@ -12,38 +12,30 @@ import (
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/budget"
 	"github.com/settle-cm/settle/model/disk"
+	"github.com/settle-cm/settle/providers/facts"
 	"github.com/settle-cm/settle/providers/helper"
+	"github.com/settle-cm/settle/providers/posix"
+	"github.com/settle-cm/settle/providers/proc"
 	"github.com/settle-cm/settle/resources/provision/contract"
 )
 
 // Options are what the type needs from the program around it.
 type Options struct {
-	Ask        func(context.Context, model.Command) (model.Exit, error) // one exchange: the reply, or the reason of its absence
-	Run        func(context.Context, model.Command) (model.Exit, error)
-	LookPath   func(name, dir string, path []string) (string, error)
-	Argv       func(line string, holes []model.Placeholder) ([]string, error) // a command line's words
-	Join       func(argv []string) string                                     // words as text that a shell reads back
-	Command    func(base model.Base, argv []string) model.Command             // builds a child command
-	SearchPath func(base model.Base) []string                                 // where its programs are looked for
+	Command    func(base model.Base, argv []string) model.Command // builds a child command
+	SearchPath func(base model.Base) []string                     // where its programs are looked for
 	Conditions func(*model.Body) func(context.Context, model.Ask) (model.Decision, error)
 	Disk       disk.Functions
-	UID, GID   func(name string) (uint32, error)
-	Diff       func(from, to, before, after string, redact model.Redactor) string
-	Redact     model.Redactor                        // removes the secrets of the manifest; nil: there are none
-	Budget     *budget.Budget                        // for loading the manifest; may be nil
-	Facts      func(context.Context) ([]byte, error) // of this machine, as a JSON object
-	Now        func() time.Time
-	StateDir   string // where keys wait that no reply has confirmed; "" is nowhere
-	Travels    bool   // as in journal.Store
-	BackupDir  string // of this run; "" without state
+	Redact     model.Redactor // removes the secrets of the manifest; nil: there are none
+	Budget     *budget.Budget // for loading the manifest; may be nil
+	StateDir   string         // where keys wait that no reply has confirmed; "" is nowhere
+	Travels    bool           // as in journal.Store
+	BackupDir  string         // of this run; "" without state
 	// ListRestoreFlags returns the flags that `settle restore` needs to find BackupDir, such as --state-dir. It may be nil.
 	ListRestoreFlags func() []string
 
 	// AskController calls model.Delegation.Serve on the controller. It is nil unless the run has come over ssh.
 	AskController   func(ctx context.Context, id string, request []byte) ([]byte, error)
 	LacksController bool // the run has --as, or is in a fleet
-	// ControllerCommand replaces Command in model.Delegation.Serve.
-	ControllerCommand func(on model.Controller, base model.Base, argv []string) model.Command
 }
 
 // world holds the state that all provisions of a run share.
@@ -64,9 +56,9 @@ func (w *world) facts(ctx context.Context) (contract.Inventory, error) {
 	w.gathered.Lock()
 	defer w.gathered.Unlock()
 	if w.gathered.Inventory == nil {
-		facts, err := w.Facts(ctx)
+		gathered, err := facts.Gather(ctx)
 		if err == nil {
-			w.gathered.Inventory, err = contract.ParseInventory(facts)
+			w.gathered.Inventory, err = contract.ParseInventory(gathered)
 		}
 		if err != nil {
 			return contract.Inventory{}, err
@@ -146,13 +138,13 @@ func (s *server) shown(argv []string) string {
 	if s.sensitive {
 		return hidden
 	}
-	return s.w.Join(argv)
+	return posix.Join(argv)
 }
 
 // outputOf runs the command of a property and returns its standard output. The
 // error of a sensitive resource leaves out the output.
 func (s *server) outputOf(ctx context.Context, property string, argv []string) ([]byte, error) {
-	exit, err := s.w.Ask(ctx, s.process(argv, commandTimeout))
+	exit, err := helper.Asker(proc.Run)(ctx, s.process(argv, commandTimeout))
 	if property == "version_command" && errors.Is(err, helper.ErrEmptyReply) && strings.TrimSpace(exit.Output) != "" {
 		return []byte(exit.Output), nil // choria --version prints to standard error
 	}

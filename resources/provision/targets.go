@@ -89,7 +89,7 @@ func (s *server) token(r *contract.Reply, m *material) tokens.Token {
 	if list := splitList(r.Configuration["collectives"]); len(list) > 0 {
 		t.Collectives = list
 	}
-	now := s.w.Now()
+	now := time.Now()
 	t.Expires = now.Add(s.validity)
 	c := r.Claims
 	if c == nil {
@@ -165,7 +165,7 @@ func (s *server) credentialTargets(r *contract.Reply, m *material) []target {
 		list = append(list,
 			target{path: in(caFile), mode: 0o644, text: r.CA},
 			target{path: in(certificateFile), mode: 0o644, text: r.Certificate, good: func(have string) (bool, error) {
-				return isAcceptable(have, r.Certificate, r.CA, s.w.Now()), nil
+				return isAcceptable(have, r.Certificate, r.CA, time.Now()), nil
 			}})
 	}
 	return list

@@ -23,6 +23,7 @@ import (
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
 	"github.com/settle-cm/settle/model/download"
+	"github.com/settle-cm/settle/providers/proc"
 	"github.com/settle-cm/settle/resources/internal/accounts"
 )
 
@@ -30,17 +31,12 @@ import (
 type Env struct {
 	Disk     disk.Functions
 	Download download.Functions
-	Run      func(context.Context, model.Command) (model.Exit, error)
 	// System builds the command for a system program, with a fixed environment plus the extra variables (KEY=VALUE).
 	System func(argv []string, extra ...string) model.Command
 	// Command builds a command that the manifest declares. SearchPath returns the directories that are searched for its
 	// executable.
 	Command    func(base model.Base, argv []string) model.Command
 	SearchPath func(base model.Base) []string
-	LookPath   func(name, dir string, path []string) (string, error)
-	// Argv splits a command line into arguments, and Join does the reverse.
-	Argv func(line string, placeholders []model.Placeholder) ([]string, error)
-	Join func(argv []string) string
 	// Key returns the HMAC key stored in the state directory, or nil if there is none.
 	Key       func(create bool) []byte
 	Redact    model.Redactor // nil if the manifest has no secrets
@@ -96,7 +92,7 @@ func (e *Env) RunSystem(ctx context.Context, stage model.Stage, effect *model.Ef
 	defer accounts.Forget()
 	cmd := e.System(p.Argv)
 	cmd.Stdin, cmd.Timeout = p.Stdin, cmp.Or(p.Timeout, programTimeout)
-	exit, err := stage.Record(e.Run)(ctx, cmd)
+	exit, err := stage.Record(proc.Run)(ctx, cmd)
 	effect.Began, effect.Truncated = effect.Began || exit.Began, effect.Truncated || exit.Truncated
 	effect.Output += exit.Output
 	switch {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/providers/proc"
 	"github.com/settle-cm/settle/resources/internal/kit"
 	"github.com/settle-cm/settle/resources/internal/login/sshd"
 )
@@ -46,7 +47,7 @@ func (db *Database) Inquire(ctx context.Context) Inquiry {
 		Query: func(argv ...string) (model.Exit, error) {
 			cmd := db.env.System(argv)
 			cmd.Reply, cmd.Timeout = model.MaxReply, queryLimit
-			return db.env.Run(ctx, cmd)
+			return proc.Run(ctx, cmd)
 		},
 		ReadAnew: func() (*Table, error) {
 			db.forget()
@@ -133,7 +134,7 @@ func (s *Spec) compare(ctx context.Context, ask model.Ask) (*kit.Change, error) 
 	}
 	if len(c.Programs) > 0 {
 		cmd := s.DB.env.System(c.Programs[0].Argv)
-		if _, err := s.DB.env.LookPath(cmd.Argv[0], cmd.Dir, cmd.Path); err != nil {
+		if _, err := proc.LookPath(cmd.Argv[0], cmd.Dir, cmd.Path); err != nil {
 			c.Obstacles = append(c.Obstacles, fmt.Errorf("%w: install the package passwd (Debian), shadow-utils (Fedora) or shadow", err))
 		}
 	}

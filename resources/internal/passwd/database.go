@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/providers/proc"
 	"github.com/settle-cm/settle/resources/internal/accounts"
 	"github.com/settle-cm/settle/resources/internal/kit"
 	"github.com/settle-cm/settle/resources/internal/login/sshd"
@@ -294,7 +295,7 @@ func (db *Database) getent(ctx context.Context, database string, names []string)
 	const someAreMissing = 2
 	c := db.env.System(append([]string{"getent", database}, names...))
 	c.Reply, c.Timeout = model.MaxReply, queryLimit
-	exit, err := db.env.Run(ctx, c)
+	exit, err := proc.Run(ctx, c)
 	switch {
 	case err != nil:
 		return "", fmt.Errorf("getent %s: %w", database, err)

@@ -16,6 +16,7 @@ import (
 	"github.com/settle-cm/settle/providers/files"
 	"github.com/settle-cm/settle/providers/journal"
 	"github.com/settle-cm/settle/providers/posix"
+	"github.com/settle-cm/settle/providers/proc"
 )
 
 // propertyBackup is the property that can turn off the dump that a script offers with `@dump`.
@@ -122,7 +123,7 @@ func (r *resource) writeDump(ctx context.Context, stage model.Stage, effect *mod
 		return 0, err
 	}
 	cmd.Timeout, cmd.StdoutFile = r.timeout, pipe.locate()
-	exit, err := stage.Record(r.env.Run)(ctx, cmd)
+	exit, err := stage.Record(proc.Run)(ctx, cmd)
 	if unwritten := pipe.finish(); unwritten != nil { // the script's own error is only the closed pipe
 		return 0, fmt.Errorf("write the dump to %s: %w", filepath.Dir(file.Name()), model.WithoutPath(unwritten))
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/value"
+	"github.com/settle-cm/settle/providers/proc"
 )
 
 // The directives that the `health` verb may print. If it prints none, the object is healthy.
@@ -135,7 +136,7 @@ func (r *resource) callHealth(ctx context.Context) (model.Sign, error) {
 		return model.Sign{}, err
 	}
 	cmd.Reply, cmd.Timeout = getBytes, healthTimeout
-	exit, err := r.env.Run(ctx, cmd)
+	exit, err := proc.Run(ctx, cmd)
 	if err := r.explainExit(verbHealth, exit, err); err != nil {
 		return model.Sign{}, err
 	}

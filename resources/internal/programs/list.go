@@ -12,6 +12,7 @@ import (
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/program"
 	"github.com/settle-cm/settle/model/value"
+	"github.com/settle-cm/settle/providers/proc"
 )
 
 // listBytes limits the output of the `list` verb.
@@ -59,7 +60,7 @@ func (k *kind) callList(ctx context.Context, ask model.ListAsk) ([]byte, error) 
 	dirs := slices.DeleteFunc(slices.Clone(ask.Dirs), func(dir string) bool { return strings.Contains(dir, "\n") })
 	cmd.Env = append(cmd.Env, "SETTLE_SINCE="+strconv.FormatInt(max(0, ask.Since.Unix()), 10), "SETTLE_DIRS="+strings.Join(dirs, "\n"))
 	cmd.Reply, cmd.Timeout = listBytes, getTimeout
-	exit, err := k.env.Run(ctx, cmd)
+	exit, err := proc.Run(ctx, cmd)
 	return exit.Reply, r.explainExit(verbList, exit, err)
 }
 

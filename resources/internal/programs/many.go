@@ -13,6 +13,7 @@ import (
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/posix"
+	"github.com/settle-cm/settle/providers/proc"
 	"github.com/settle-cm/settle/resources/internal/accounts"
 	"github.com/settle-cm/settle/resources/internal/kit"
 )
@@ -98,7 +99,7 @@ func getMany(ctx context.Context, resources []*resource, ask model.Ask) ([][]byt
 		cmd.Stdin = append(cmd.Stdin, r.formatInput(nil)...)
 	}
 	cmd.Reply, cmd.Timeout = getBytes, manyTimeout
-	exit, err := first.env.Run(ctx, cmd)
+	exit, err := proc.Run(ctx, cmd)
 	if err = first.explainExit(verbGetMany, exit, err); err != nil {
 		return nil, err
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
 	"github.com/settle-cm/settle/model/units"
+	"github.com/settle-cm/settle/providers/posix"
 	"github.com/settle-cm/settle/resources/internal/dpkg"
 )
 
@@ -76,7 +77,7 @@ func (s *survey) explainLeft(f *finding, o model.Object) string {
 	if s.cover.left[o] == "" || s.isNamed(f.ID) {
 		return ""
 	}
-	return s.cover.left[o] + " has left the manifest, and is still there: to keep it, run " + s.env.Join([]string{"settle", "capture", f.ID})
+	return s.cover.left[o] + " has left the manifest, and is still there: to keep it, run " + posix.Join([]string{"settle", "capture", f.ID})
 }
 
 // addProject excludes the project's files from the scan. It excludes all of dir, unless dir is a home or system directory.

@@ -10,6 +10,7 @@ import (
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
+	"github.com/settle-cm/settle/providers/posix"
 	"github.com/settle-cm/settle/resources/internal/dpkg"
 )
 
@@ -201,7 +202,7 @@ func (s *survey) notifyCommand(f *finding) {
 	default:
 		return
 	}
-	o := model.Object{Kind: objectCommand, Name: s.env.Join(argv)}
+	o := model.Object{Kind: objectCommand, Name: posix.Join(argv)}
 	command := s.add(o, model.Ref{Type: o.Kind, Name: o.Name}, model.FoundNew, "")
 	command.isUnlisted, f.notifies = true, append(f.notifies, o)
 	set(command, "refreshonly", true)

@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/providers/posix"
 	"github.com/settle-cm/settle/resources/internal/credentials"
 	"github.com/settle-cm/settle/resources/internal/edit"
 	"github.com/settle-cm/settle/resources/internal/textedit"
@@ -141,7 +142,7 @@ func (s *survey) coversLines(ctx context.Context, found *finding) bool {
 	}
 	found.isPart, found.Reason = true, model.CountNoun(count, "line")+" beside the declared ones"
 	found.obstacle = cmp.Or(s.explainLostLine(name, string(found.file.content)),
-		"its other lines cannot be declared one by one: take its lines and blocks out of the manifest, also from subscribe, and run "+s.env.Join([]string{"settle", "capture", name}))
+		"its other lines cannot be declared one by one: take its lines and blocks out of the manifest, also from subscribe, and run "+posix.Join([]string{"settle", "capture", name}))
 	return count == 0
 }
 

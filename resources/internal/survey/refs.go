@@ -11,6 +11,7 @@ import (
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
 	"github.com/settle-cm/settle/model/units"
+	"github.com/settle-cm/settle/providers/proc"
 	"github.com/settle-cm/settle/resources/internal/credentials"
 )
 
@@ -81,7 +82,7 @@ func (s *survey) isInstalled(ctx context.Context, name string) bool {
 	if s.db.Installed(name) != nil {
 		return true
 	}
-	exit, err := s.env.Run(ctx, s.env.System([]string{"rpm", "--query", "--", name}))
+	exit, err := proc.Run(ctx, s.env.System([]string{"rpm", "--query", "--", name}))
 	return err == nil && exit.Code == 0 && exit.Signal == ""
 }
 

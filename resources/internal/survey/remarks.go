@@ -8,6 +8,7 @@ import (
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
+	"github.com/settle-cm/settle/providers/posix"
 )
 
 // nameNeeded reports the files that selected findings mention, but that a new host would lack.
@@ -63,7 +64,7 @@ func (s *survey) nameDiffering(ctx context.Context) {
 		}
 		reasons[name] = "settle plan shows how"
 		if dates(name).Kind == disk.Regular && r.FindSource() != "" {
-			reasons[name] += "; to keep an edit of its text, run " + s.env.Join([]string{"settle", "capture", name})
+			reasons[name] += "; to keep an edit of its text, run " + posix.Join([]string{"settle", "capture", name})
 		}
 	}
 	for name := range s.cover.lines {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/fetch"
+	"github.com/settle-cm/settle/providers/proc"
 	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
@@ -23,7 +24,7 @@ func ListSites(ctx context.Context, env *kit.Env) (sites []model.Site) {
 	ask := func(argv ...string) string {
 		cmd := env.System(argv)
 		cmd.Reply, cmd.Timeout = 16<<20, time.Minute
-		exit, _ := env.Run(ctx, cmd) // a server that is not installed has no sites
+		exit, _ := proc.Run(ctx, cmd) // a server that is not installed has no sites
 		return string(exit.Reply)
 	}
 	hosts := slices.Concat(readNginxHosts(ask("nginx", "-T")), readApacheHosts(ask("apache2ctl", "-S")))

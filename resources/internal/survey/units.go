@@ -10,6 +10,7 @@ import (
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
 	"github.com/settle-cm/settle/model/units"
+	"github.com/settle-cm/settle/providers/proc"
 	"github.com/settle-cm/settle/providers/system"
 	"github.com/settle-cm/settle/providers/systemd"
 	"github.com/settle-cm/settle/resources/internal/dpkg"
@@ -137,7 +138,7 @@ func (s *survey) showUnits(ctx context.Context, names []string) []units.Unit {
 	if names == nil {
 		return nil
 	}
-	manager := systemd.Manager{Run: s.env.Run, Command: s.env.System, Clock: system.Clock}
+	manager := systemd.Manager{Run: proc.Run, Command: s.env.System, Clock: system.Clock}
 	list, err := manager.Show(ctx, time.Minute, names...)
 	var scripts []*units.Unit
 	for i := range list {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
+	"github.com/settle-cm/settle/providers/proc"
 	"github.com/settle-cm/settle/resources/internal/kit"
 	"github.com/settle-cm/settle/resources/internal/passwd"
 )
@@ -88,7 +89,7 @@ func (c *comparison) comparePair(home string) error {
 	c.Show("+", "public key "+s.path+".pub")
 	c.leaveEntry(model.Outcome{Object: model.PathObject(s.path + ".pub"), Unknown: true}, publicMode)
 	cmd := c.env.System([]string{"ssh-keygen"})
-	if _, err := c.env.LookPath(cmd.Argv[0], cmd.Dir, cmd.Path); err != nil && !c.Early && c.ahead.Doubt() == "" {
+	if _, err := proc.LookPath(cmd.Argv[0], cmd.Dir, cmd.Path); err != nil && !c.Early && c.ahead.Doubt() == "" {
 		c.Obstacles = append(c.Obstacles, fmt.Errorf("%w: declare the package openssh-client (Debian) or openssh", err))
 	}
 	return nil

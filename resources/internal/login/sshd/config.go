@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/providers/proc"
 	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
@@ -119,7 +120,7 @@ func (p Overlay) listIncluded(patterns []string, dir string) (files []string) {
 func Check(ctx context.Context, env *kit.Env) error {
 	test := env.System([]string{"/usr/sbin/sshd", "-t"})
 	test.Timeout = queryLimit
-	exit, _ := env.Run(ctx, test) // if sshd cannot be run, assume no error
+	exit, _ := proc.Run(ctx, test) // if sshd cannot be run, assume no error
 	if exit.Code <= 0 || exit.Output == "" || strings.Contains(exit.Output, "privilege separation directory") {
 		return nil
 	}

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/providers/proc"
 	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
@@ -134,7 +135,7 @@ func (p *variants) differsWith(ctx context.Context, line string) bool {
 func (p *variants) listSettings(ctx context.Context, config string) []string {
 	cmd := p.env.System(append([]string{"/usr/sbin/sshd", "-f", "/dev/stdin"}, p.flags...)) // stdin, since -o could expose a secret in the process list
 	cmd.Stdin, cmd.Reply, cmd.Timeout = []byte(config), model.MaxReply, queryLimit
-	exit, err := p.env.Run(ctx, cmd)
+	exit, err := proc.Run(ctx, cmd)
 	if err != nil || exit.Code != 0 {
 		return nil
 	}
