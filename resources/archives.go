@@ -2,17 +2,15 @@ package resources
 
 import (
 	"context"
-	"os"
 	"sync"
 
 	"github.com/settle-cm/settle/providers/fetch"
 	"github.com/settle-cm/settle/providers/files"
-	"github.com/settle-cm/settle/providers/unpack"
 	"github.com/settle-cm/settle/resources/archive"
 	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
-// archives returns the download and unpack functions for the `archive` type.
+// archives returns the options of the `archive` type.
 func (w World) archives(env *kit.Env, purged, copies *sync.Map, treeOwners *kit.TreeOwners, units unitLoader) archive.Options {
 	return archive.Options{
 		Disk: files.Disk(), Download: (&fetch.Client{Open: files.OpenSource}).Functions(),
@@ -28,12 +26,6 @@ func (w World) archives(env *kit.Env, purged, copies *sync.Map, treeOwners *kit.
 				return units.change(path, hasUnits(s.Root, archive.Tree, path), func() (bool, error) { return s.Place(ctx, files.Placement(p)) })
 			}
 			return archive.Staging{Root: s.Root, Place: place, Close: s.Close}, nil
-		},
-		Unpack: func(ctx context.Context, from *os.File, into *os.Root, how archive.Unpacking) (archive.Unpacked, error) {
-			done, err := unpack.Unpack(ctx, from, into, unpack.Options{
-				Format: how.Format, Name: how.Name, Strip: how.Strip, UID: how.UID, GID: how.GID, Destination: how.Destination,
-			})
-			return archive.Unpacked(done), err
 		},
 	}
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
+	"github.com/settle-cm/settle/providers/unpack"
 )
 
 // Limits on how many paths removed by `purge` are shown.
@@ -65,7 +66,7 @@ func (a *archive) readNames(ctx context.Context, v *view, isEarly bool) ([]strin
 		return nil, false // Run reports the error
 	}
 	defer file.Close()
-	read, err := a.Unpack(ctx, file, nil, a.unpacking(v))
+	read, err := unpack.Unpack(ctx, file, nil, a.unpacking(v))
 	return read.Names, err == nil
 }
 
