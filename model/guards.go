@@ -177,7 +177,8 @@ func (g *InstanceGuard) check(ctx context.Context, ask Ask) (Decision, error) {
 	cached := g.results[pass]
 	if cached == nil {
 		d, err := g.run(ctx, Ask{
-			ID: ask.ID, SkipGuards: ask.SkipGuards, Preview: ask.Preview, Recall: ask.Recall, IsRepeated: ask.IsRepeated,
+			ID: ask.ID, SkipGuards: ask.SkipGuards, Recall: ask.Recall,
+			Preview: ask.Preview, IsRepeated: ask.IsRepeated,
 		})
 		cached = &guardOutcome{d, err, !ask.Early && ask.Ahead == nil && len(d.Unread) == 0}
 		g.results[pass] = cached

@@ -128,7 +128,7 @@ func TestGuardsRunBeforeCheck(t *testing.T) {
 		{name: "the last chain gives the reason", inherited: "a:1|b:1", calls: "a b", want: "rests b"},
 		{name: "an error in any chain", inherited: "a:0|b:9", calls: "a b", want: "fails"},
 		{name: "not run, with work", own: "o:1", inherited: "a:1", ask: skip, calls: "check", want: "acts unread=2"},
-		{name: "not run, no work", own: "o:1", inherited: "a:1", ask: skip, isDone: true, calls: "check", want: "rests"},
+		{name: "no work", own: "o:1", inherited: "a:1", ask: skip, isDone: true, calls: "check", want: "rests"},
 		{name: "a skip needs no fact", inherited: "a:1", lacksFact: true, calls: "a", want: "rests a"},
 		{name: "a pass needs the fact", inherited: "a:0", lacksFact: true, calls: "a", want: "fails"},
 		{name: "an own guard waits for the fact", own: "o:1", lacksFact: true, want: "fails"},
@@ -195,7 +195,8 @@ func TestAPlanLooksBehindTheOuterGuards(t *testing.T) {
 			log := &guardLog{}
 			r := log.declare(&c)
 			r.Upstream = []model.Edge{{On: 0}}
-			first := model.Resource{Ref: model.Ref{Type: "t", Name: "first"}, Tries: 1, Spec: &loggedSpec{log: &guardLog{}}}
+			first := model.Resource{Ref: model.Ref{Type: "t", Name: "first"}, Tries: 1}
+			first.Spec = &loggedSpec{log: &guardLog{}}
 			plan := &model.Plan{Memory: model.Replay(nil)}
 			plan.Manifest = &model.Manifest{Resources: []model.Resource{first, *r}, Order: []int{0, 1}}
 			opts := engine.Options{Act: engine.Preview, Journal: engine.NoJournal{}, Now: time.Now}
