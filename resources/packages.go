@@ -2,7 +2,6 @@ package resources
 
 import (
 	"context"
-	"time"
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/packages"
@@ -44,7 +43,7 @@ func packageManagers(env *kit.Env, sources *declaredSources) pkg.Options {
 			"dnf": bindDnf(d),
 		},
 		Detect: detectPackageManager,
-		Root:   env.Root, Download: env.Download, Now: time.Now, Declares: sources.has,
+		Root:   env.Root, Download: env.Download, Declares: sources.has,
 	}
 }
 
@@ -71,7 +70,7 @@ func bindDnf(d dnf.Manager) pkg.Manager {
 }
 
 func repositories(env *kit.Env) model.Type {
-	return repository.Type(env, repository.Options{Detect: detectPackageManager, Codename: facts.Codename, CheckSource: newApt(env).CheckSource})
+	return repository.Type(env, repository.Options{Detect: detectPackageManager, CheckSource: newApt(env).CheckSource})
 }
 
 func newApt(env *kit.Env) apt.Manager {

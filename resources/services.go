@@ -29,6 +29,6 @@ func services(run string, command func(argv []string, extra ...string) model.Com
 				Show: rc.Show, Do: rc.Do, Names: openrc.Names, CannotMask: true,
 			},
 		},
-		Root: os.Geteuid() == 0, Ports: system.ListPorts, SSHD: sshServer(run, &kit.Env{System: command}),
+		Root: os.Geteuid() == 0, SSHD: sshServer(run, &kit.Env{System: command}),
 	}
 }

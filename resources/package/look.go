@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/packages"
@@ -91,7 +92,7 @@ func (r *resource) readOffers(ctx context.Context, db *database, v *view) (err e
 func (r *resource) judgeIndex(db *database, v *view, at moment) staleness {
 	use := indexUse{latest: r.ensure == "latest", installs: installs(v.needs), isDue: len(v.needs) > 0}
 	changed := at.sourcesChange || db.hasNewSources()
-	return r.update.judge(use, r.machine.Now().Sub(v.index.time), changed, db.getUpdates().done)
+	return r.update.judge(use, time.Since(v.index.time), changed, db.getUpdates().done)
 }
 
 // mayUpdate reports whether updating the index may supply a missing package or version.

@@ -79,7 +79,6 @@ type Options struct {
 	Managers map[string]Manager // by the name that provider has for it
 	Detect   func() string      // the manager of this machine, "" without one
 	Root     bool               // settle runs as root
-	Now      func() time.Time
 	Download download.Functions // for source
 
 	// Declares reports whether the manifest writes a file that names repositories. Without it, every file counts.

@@ -10,6 +10,7 @@ import (
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/units"
+	"github.com/settle-cm/settle/providers/system"
 	"github.com/settle-cm/settle/resources/internal/passwd"
 )
 
@@ -174,12 +175,12 @@ func (m *machine) halt(ctx context.Context, unit string, record func(ports []str
 	if err != nil || !runs {
 		return err
 	}
-	ports := m.Ports()
+	ports := system.ListPorts()
 	if err := record(nil); err != nil {
 		return err
 	}
 	err = r.changeState(ctx, step{verb: "stop", unit: r.unit}, units.Unit{})
-	for port := range m.Ports() {
+	for port := range system.ListPorts() {
 		delete(ports, port)
 	}
 	return cmp.Or(err, record(slices.Sorted(maps.Keys(ports))))
@@ -190,7 +191,7 @@ func (m *machine) resume(ctx context.Context, s model.Suspension, force bool) (s
 	if declared, ok := m.declared.Load(s.Unit); ok && declared.(*service).ensure == "stopped" {
 		return false, nil
 	}
-	taken := m.Ports()
+	taken := system.ListPorts()
 	if !force && slices.ContainsFunc(s.Ports, func(port string) bool { return taken[port] }) {
 		return false, nil
 	}

@@ -22,9 +22,7 @@ import (
 type Options struct {
 	Managers []Manager // the one that is booted is taken, else the first that is installed
 	Root     bool      // settle runs as root
-	// Ports returns the ports on which processes listen.
-	Ports func() map[string]bool
-	SSHD  SSHD
+	SSHD     SSHD
 }
 
 // Type returns the service type.

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/providers/facts"
 )
 
 func pinPath(id string) string { return "/etc/apt/preferences.d/settle-" + id + ".pref" }
@@ -61,7 +62,7 @@ func (r *repository) comparePin(ahead *model.Foresight, s *state, others []aptSo
 			others = append(others, aptSource{file: file, urls: []string{e.url}, suites: e.suites})
 		}
 	}
-	s.pin.wanted, s.alsoPinned = formatPin(s.entry, others, r.Codename())
+	s.pin.wanted, s.alsoPinned = formatPin(s.entry, others, facts.Codename())
 	return err
 }
 

@@ -10,13 +10,13 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/providers/facts"
 	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
 // Options has the functions that query the host.
 type Options struct {
-	Detect   func() string // returns the package manager: "apt", "dnf" or ""
-	Codename func() string // returns the OS release's codename, or ""
+	Detect func() string // returns the package manager: "apt", "dnf" or ""
 	// CheckSource returns an error if apt would reject its sources when the file at path contains text.
 	CheckSource func(ctx context.Context, path, text string) error
 }
@@ -88,7 +88,7 @@ func (r *repository) manager() (string, error) {
 func (r *repository) resolve() (entry, error) {
 	e := r.entry
 	if len(e.suites) == 0 {
-		e.suites = []string{r.Codename()}
+		e.suites = []string{facts.Codename()}
 	}
 	if e.suites[0] == "" {
 		return e, errors.New("/etc/os-release names no codename: set suites")
