@@ -173,7 +173,7 @@ func TestCapitalTrueIsABoolAndAString(t *testing.T) {
 		m, problems, _ := loadContent("x", "when: |-\n        "+when)
 		if m == nil {
 			t.Errorf("%s: %v", when, problems)
-		} else if got := m.Resources[0].Off == ""; got != want {
+		} else if got := m.Resources[0].Off == nil; got != want {
 			t.Errorf("%s is %v", when, got)
 		}
 	}

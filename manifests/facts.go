@@ -24,7 +24,7 @@ func (l *loaded) takeOutFacts() {
 	m.Resources = nil
 	for n := range all {
 		_, isRead := l.src.Readings[all[n].ID()]
-		if index[n] = len(m.Resources); all[n].Type != model.FactType || all[n].Keep && (needed[n] || isRead) {
+		if index[n] = len(m.Resources); all[n].Type != model.FactType || all[n].Prune.Keep && (needed[n] || isRead) {
 			m.Resources = append(m.Resources, all[n])
 		} else {
 			index[n] = -1
@@ -81,7 +81,7 @@ func (l *loaded) markNeeded(requests map[int]string) []bool {
 	for _, n := range slices.Backward(l.manifest.Order) {
 		r := &all[n]
 		needed[n] = r.Type == model.FactType && (needed[n] || slices.Contains(l.env.WantedFacts(), r.ID()))
-		if r.Type == model.FactType && !needed[n] || r.Off != "" || findRequestedFact(r, requests) >= 0 {
+		if r.Type == model.FactType && !needed[n] || r.Off != nil || findRequestedFact(r, requests) >= 0 {
 			continue
 		}
 		for _, e := range r.Upstream {
@@ -98,15 +98,15 @@ func (l *loaded) markNeeded(requests map[int]string) []bool {
 // needsFact reports whether r needs the unread fact that its dependency e leads to.
 func (l *loaded) needsFact(r *model.Resource, e model.Edge, fact *model.Resource) bool {
 	_, isRead := l.src.Readings[fact.ID()]
-	isRequired := fact.Keep && e.By <= model.BySubscribe && fact.Instances == nil // needs the generated file, not the value
+	isRequired := fact.Prune.Keep && e.By <= model.BySubscribe && fact.Origin.Instances == nil // needs the generated file, not the value
 	return waitsFor(r, fact) || (isRequired || declaresFileOf(r, fact)) && !isRead
 }
 
 // declaresFileOf reports whether a resource declares the file that a fact generates.
 func declaresFileOf(r, fact *model.Resource) bool {
-	return slices.ContainsFunc(r.Objects, func(c model.Claim) bool {
+	return slices.ContainsFunc(r.Objects.Claims, func(c model.Claim) bool {
 		return c.Kind == model.ObjectPath && c.Part == model.PartAttributes &&
-			slices.ContainsFunc(fact.Objects, func(own model.Claim) bool { return own.Object == c.Object })
+			slices.ContainsFunc(fact.Objects.Claims, func(own model.Claim) bool { return own.Object == c.Object })
 	})
 }
 
@@ -142,7 +142,7 @@ func inheritFromFacts(all []model.Resource, index []int, r *model.Resource) {
 func (l *loaded) describeFact(all []model.Resource, r *model.Resource) model.Fact {
 	fact := model.Fact{ID: r.ID(), Name: "host." + r.Name, Err: l.env.FactFailure(r.ID())}
 	fact.Spec, _ = r.Spec.(model.FactReader)
-	if r.Keep {
+	if r.Prune.Keep {
 		fact.After = []string{fact.ID}
 		return fact
 	}
@@ -189,11 +189,11 @@ func (l *loaded) noteEarlyFact(all []model.Resource, r *model.Resource) {
 	if !isFact || reader.IsLate() {
 		return
 	}
-	if r.Spec.About().Spawns { // the fact has `command`, and not `file`
+	if r.Spec.About().Process.Spawns { // the fact has `command`, and not `file`
 		return
 	}
 	for _, e := range r.Upstream {
-		if on := &all[e.On]; on.Off == "" && on.Spec.About().Check && !on.IsOpener() {
+		if on := &all[e.On]; on.Off == nil && on.Spec.About().Check && !on.IsOpener() {
 			l.sink.Note(model.Problem{Pos: r.Pos, ID: r.ID(), Advice: model.Advice{
 				Message:    "its file is read before " + on.ID() + " runs, because that command has unchanged: true",
 				Suggestion: "give the fact late: true",

@@ -159,7 +159,7 @@ func TestIncludedFilesKeepTheirOwnDefaults(t *testing.T) {
 	}
 	var got []seen
 	for _, r := range m.Resources {
-		got = append(got, seen{r.Name, r.File, r.Spec.About().Cwd, r.Tries})
+		got = append(got, seen{r.Name, r.File, r.Spec.About().Shown.Cwd, r.Tries})
 	}
 	want := []seen{{"b", "d/e/b.yaml", "/srv/d/e", 1}, {"a", "d/a.yaml", "/srv/d/w", 1}, {"own", "m.yaml", "/srv", 2}}
 	if diff := cmp.Diff(want, got); diff != "" {

@@ -20,7 +20,7 @@ func (f folder) describe(given ...manifests.Given) (text string, problems, warni
 	var names []string
 	for _, r := range m.Resources {
 		name := r.Name + r.Description
-		if r.Off != "" {
+		if r.Off != nil {
 			name = "(" + name + ")"
 		}
 		names = append(names, name)

@@ -28,7 +28,7 @@ func (v MissingVariable) IsNeeded(selected *model.Manifest, checks []model.Check
 		return true
 	}
 	return slices.ContainsFunc(selected.Resources, func(r model.Resource) bool {
-		isUnrequested := r.Off != "" && !r.IsDisabled() // a run lists such a command, and skips it
+		isUnrequested := r.Off != nil && !r.IsDisabled() // a run lists such a command, and skips it
 		if v.isUsedBy(&r) && !isUnrequested {
 			return true
 		}
@@ -87,7 +87,7 @@ func (l *loaded) isNeededByApply(v MissingVariable) bool {
 // mayName reports whether a reference with an expression may turn out to name r.
 func mayName(written string, r *model.Resource) bool {
 	matches := value.NewMatcher(written)
-	return matches(r.ID()) || r.Alias != "" && matches(r.AliasID()) || slices.ContainsFunc(r.Instances, matches)
+	return matches(r.ID()) || r.Alias != "" && matches(r.AliasID()) || slices.ContainsFunc(r.Origin.Instances, matches)
 }
 
 // listMissingVariables returns Result.MissingVariables, without the excerpts of their problems.

@@ -50,7 +50,7 @@ func TestResourceNamesTheCauseThatTurnsItOff(t *testing.T) {
 			if m == nil {
 				t.Fatal(problems)
 			}
-			if got := m.Resources[0].OffBy; got != tt.want {
+			if got := m.Resources[0].OffCause(); got != tt.want {
 				t.Errorf("got %+v, want %+v", got, tt.want)
 			}
 		})

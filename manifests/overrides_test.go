@@ -85,7 +85,7 @@ func TestLevelsAreReported(t *testing.T) {
 	m, _ := loadValues(t, src)
 	var got []string
 	for _, r := range m.Resources {
-		for _, u := range r.Values {
+		for _, u := range r.Origin.Values {
 			got = append(got, u.Expression+" from "+u.From)
 		}
 	}

@@ -21,8 +21,8 @@ func pinningProject(text string) (manifests.Source, []model.Type) {
 func describePins(m *model.Manifest) string {
 	var lines []string
 	for _, r := range m.Resources {
-		if len(r.Pins)+len(r.Upstream) > 0 {
-			lines = append(lines, fmt.Sprint(r.ID(), r.Pins, len(r.Upstream), " edges"))
+		if len(r.Undo.Pins)+len(r.Upstream) > 0 {
+			lines = append(lines, fmt.Sprint(r.ID(), r.Undo.Pins, len(r.Upstream), " edges"))
 		}
 	}
 	return strings.Join(lines, "; ")

@@ -40,7 +40,7 @@ func TestWhereAFileOfTheProjectIs(t *testing.T) {
 				got = append(got, p.Message)
 			}
 			for i := 0; len(problems) == 0 && i < len(m.Resources); i++ {
-				got = append(got, m.Resources[i].Spec.About().Sources...)
+				got = append(got, m.Resources[i].Spec.About().Files.Sources...)
 			}
 			if text := strings.Join(got, " "); text != tt.want {
 				t.Errorf("got %q, want %q", text, tt.want)

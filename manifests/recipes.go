@@ -13,19 +13,19 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// limitLockFree clears Footprint.IsLockFree of the tasks that a run has to record: all tasks if the manifest can roll
+// limitLockFree clears Exec.IsLockFree of the tasks that a run has to record: all tasks if the manifest can roll
 // back, and otherwise each task that depends on something under `resources`.
 func limitLockFree(m *model.Manifest) {
-	if !slices.ContainsFunc(m.Resources, func(r model.Resource) bool { return r.Footprint.IsLockFree }) {
+	if !slices.ContainsFunc(m.Resources, func(r model.Resource) bool { return r.IsLockFree() }) {
 		return
 	}
 	locksAll, needsResource := mayRollBack(m), make([]bool, len(m.Resources))
 	for _, n := range m.Order {
 		r := &m.Resources[n]
-		needsResource[n] = !r.Footprint.IsRecipe ||
+		needsResource[n] = !r.IsTask() ||
 			slices.ContainsFunc(r.Upstream, func(e model.Edge) bool { return needsResource[e.On] })
-		if locksAll || needsResource[n] {
-			r.Footprint.IsLockFree = false
+		if r.IsLockFree() && (locksAll || needsResource[n]) {
+			r.Exec.IsLockFree = false
 		}
 	}
 }
@@ -35,8 +35,8 @@ func limitLockFree(m *model.Manifest) {
 func mayRollBack(m *model.Manifest) bool {
 	hasUndo := func(r model.Resource) bool {
 		w, waits := r.Spec.(*model.Waiting)
-		canUndo := r.Footprint.HasUndoCommand || r.Footprint.RunsAgain
-		return len(r.Instances) == 0 && (canUndo || waits && w.HasUndoCommand)
+		canUndo := r.HasDecodedUndoCommand() || r.RunsAgain()
+		return len(r.Origin.Instances) == 0 && (canUndo || waits && w.HasUndoCommand)
 	}
 	isOwn := func(c model.Check) bool { return c.Instance == "" }
 	declaresUndo := m.DeclaresUndo && m.Undo != model.UndoNever

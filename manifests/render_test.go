@@ -36,24 +36,29 @@ func essenceOf(m *model.Manifest) essence {
 		if r.Type != "probe" {
 			about = r.Spec.About()
 		}
-		about.Inputs = nil          // a validator that is written as ./check starts elsewhere, and a warning says so
-		about.Surroundings.Cwd = "" // it is rendered as an absolute path
+		about.Files.Inputs = nil          // a validator that is written as ./check starts elsewhere, and a warning says so
+		about.Shown.Surroundings.Cwd = "" // it is rendered as an absolute path
 		e.About = append(e.About, about)
-		r.Footprint.Creates, r.Footprint.IsLoopItem, r.Footprint.LoopValue = nil, false, ""
-		r.Footprint.Template, r.Footprint.FileFacts, r.Footprint.Command = "", nil, nil // values and paths are rendered
-		r.Footprint.OmittedMatches, r.Footprint.OnRequestMatches = nil, nil             // a rendered manifest has no patterns
-		r.Spec, r.Pos, r.Values, r.Objects, r.OffObjects, r.Settings = nil, model.Pos{}, nil, nil, nil, nil
-		r.Evaluated, r.Unevaluated = model.Digest{}, model.Digest{}
-		// The directory of an included file is rendered as a cwd, which counts as used.
-		r.Footprint.Uses = slices.DeleteFunc(slices.Clone(r.Footprint.Uses), func(path string) bool { return path == about.Cwd })
-		r.Footprint.Review, r.Footprint.ListScripts = nil, nil // functions are never equal
-		r.Guards = nil
-		r.Footprint.Reads = slices.Clone(r.Footprint.Reads)
-		for i := range r.Footprint.Reads {
-			r.Footprint.Reads[i].Match = nil // functions are never equal; Pattern says the same
+		if r.Exec != nil {
+			r.Exec = new(*r.Exec)
+			r.Exec.Creates, r.Exec.Inputs = nil, nil
+			r.Exec.Effects.IsBoundToCheckout = false // cwd is rendered as an absolute path
 		}
-		if r.Off != "" {
-			r.Off, r.OffBy = "off", model.OffCause{}
+		r.Origin.IsLoopItem, r.Origin.LoopValue = false, ""
+		r.Origin.Template, r.Origin.FileFacts = "", nil // values and paths are rendered
+		r.OmittedMatches, r.OnRequestMatches = nil, nil // a rendered manifest has no patterns
+		r.Spec, r.Pos, r.Origin.Values, r.Objects.Claims, r.Prune.Settings = nil, model.Pos{}, nil, nil, nil
+		r.Digests.Evaluated, r.Digests.Unevaluated = model.Digest{}, model.Digest{}
+		// The directory of an included file is rendered as a cwd, which counts as used.
+		r.Objects.Uses = slices.DeleteFunc(slices.Clone(r.Objects.Uses), func(path string) bool { return path == about.Shown.Cwd })
+		r.Hooks.Review, r.Hooks.ListScripts = nil, nil // functions are never equal
+		r.Guards = nil
+		r.Objects.Reads = slices.Clone(r.Objects.Reads)
+		for i := range r.Objects.Reads {
+			r.Objects.Reads[i].Match = nil // functions are never equal; Pattern says the same
+		}
+		if r.Off != nil {
+			r.Off = &model.Off{Reason: "off"}
 		}
 		if len(r.Upstream) == 0 {
 			r.Upstream = nil

@@ -55,7 +55,7 @@ func (l *loaded) refuseOrdinaryUsers(requests map[int]string) {
 				"give those a second fact without that require, or drop on_request"))
 		}
 		fact := findRequestedFact(r, requests)
-		if fact < 0 || r.OnRequest || r.Type == model.FactType && !r.Keep {
+		if fact < 0 || r.OnRequest || r.Type == model.FactType && !r.Prune.Keep {
 			continue
 		}
 		suggestion := "use a second fact without that require, or drop on_request from " + requests[fact]
@@ -74,7 +74,7 @@ func (l *loaded) noteRequestedFacts(needed []bool, requests map[int]string) {
 	}
 	always := l.markNeeded(requests)
 	for n := range needed {
-		if r := &l.manifest.Resources[n]; needed[n] && !always[n] && !r.Keep {
+		if r := &l.manifest.Resources[n]; needed[n] && !always[n] && !r.Prune.Keep {
 			l.isOnRequest = entry.Put(l.isOnRequest, r.ID(), true)
 		}
 	}

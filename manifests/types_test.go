@@ -171,7 +171,7 @@ func TestARenamedInstanceKeepsItsRefreshes(t *testing.T) {
 	t.Parallel()
 	files := map[string]string{"types/job/type.yaml": "resources: [exec: [run: {command: 'true'}]]"}
 	m, problems, _ := manifests.Load(project("- job: [new: {alias: old, keep: true, timeout: 1m}]", files, nil))
-	if m == nil || m.Resources[0].AliasID() != "exec#job#old/run" || !m.Resources[0].Keep {
+	if m == nil || m.Resources[0].AliasID() != "exec#job#old/run" || !m.Resources[0].Prune.Keep {
 		t.Errorf("%+v %v", m, problems)
 	}
 }

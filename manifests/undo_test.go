@@ -34,7 +34,7 @@ func TestUndoFalseKeepsResourcesAndInstances(t *testing.T) {
 	}
 	var staying []string
 	for i := range m.Resources {
-		if m.Resources[i].Stays {
+		if m.Resources[i].Undo.Stays {
 			staying = append(staying, m.Resources[i].ID())
 		}
 	}

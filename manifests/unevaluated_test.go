@@ -30,7 +30,7 @@ func TestUnevaluatedDigestFollowsVariablesOfEverySize(t *testing.T) {
 		if m == nil {
 			t.Fatal(problems)
 		}
-		return m.Resources[len(readers)-1].Unevaluated
+		return m.Resources[len(readers)-1].Digests.Unevaluated
 	}
 	for _, size := range []int{3, 300} {
 		alone := digestLast(size, 80, "a")
@@ -50,7 +50,7 @@ func TestUnevaluatedDigestIsStable(t *testing.T) {
 	if m == nil {
 		t.Fatal(problems)
 	}
-	if got, want := fmt.Sprintf("%x", m.Resources[0].Unevaluated), "79ce1446ad3f0fbf3bceb31627884105"; got != want {
+	if got, want := fmt.Sprintf("%x", m.Resources[0].Digests.Unevaluated), "79ce1446ad3f0fbf3bceb31627884105"; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
 }

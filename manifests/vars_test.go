@@ -255,7 +255,7 @@ resources:
 	m, _ := loadValues(t, source(text))
 	var got []string
 	for _, r := range m.Resources {
-		for _, u := range r.Values {
+		for _, u := range r.Origin.Values {
 			got = append(got, fmt.Sprintf("%s %s=%s %s", r.Name, u.Expression, u.Value, u.Pos))
 		}
 	}
@@ -349,7 +349,7 @@ resources:
 		t.Fatal(problems)
 	}
 	for i, want := range []string{`echo 'a b; rm '\''c'\'''`, `echo '-a b; rm '\''c'\''-'`, `echo 'a b; rm '\''c'\''' /root`} {
-		if got := m.Resources[i].Spec.About().Command; got != want {
+		if got := m.Resources[i].Spec.About().Shown.Command; got != want {
 			t.Errorf("%s runs %s, want %s", m.Resources[i].Name, got, want)
 		}
 	}
@@ -363,7 +363,7 @@ func TestCutSecretsAreRedacted(t *testing.T) {
 	src.Vars = []manifests.Given{{Key: "key", Text: long}}
 	src.Environ = append(src.Environ, "TOKEN=x"+long)
 	m, _ := loadValues(t, src)
-	for _, u := range m.Resources[0].Values {
+	for _, u := range m.Resources[0].Origin.Values {
 		if strings.Contains(u.Value, "hunter") {
 			t.Errorf("%s is told as %.80s", u.Expression, u.Value)
 		}

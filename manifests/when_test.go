@@ -38,7 +38,7 @@ func TestConditionTurnsResourceOff(t *testing.T) {
 			if m == nil {
 				t.Fatal(problems)
 			}
-			if got := m.Resources[0].Off; got != tt.want {
+			if got := m.Resources[0].OffReason(); got != tt.want {
 				t.Errorf("off: %q, want %q", got, tt.want)
 			}
 		})
@@ -83,10 +83,10 @@ func TestConditionsOverValues(t *testing.T) {
 			t.Errorf("%s: %v", condition, problems)
 			continue
 		}
-		if got := m.Resources[0].Off; got != want {
+		if got := m.Resources[0].OffReason(); got != want {
 			t.Errorf("%s: off %q, want %q", condition, got, want)
 		}
-		if len(m.Resources[0].Values) == 0 {
+		if len(m.Resources[0].Origin.Values) == 0 {
 			t.Errorf("%s: no values are told", condition)
 		}
 	}
@@ -147,7 +147,7 @@ func TestConditionsOverItems(t *testing.T) {
 	}
 	var got []string
 	for _, r := range m.Resources {
-		got = append(got, r.Name+" "+r.Off)
+		got = append(got, r.Name+" "+r.OffReason())
 	}
 	if _, problems, _ := manifests.Load(machine(`
 - exec:
@@ -174,7 +174,7 @@ func TestResourceThatIsOffNeedsNoValues(t *testing.T) {
 		return m, problems
 	}
 	off, problems := load()
-	if off == nil || off.Resources[0].Off == "" {
+	if off == nil || off.Resources[0].Off == nil {
 		t.Fatalf("%v", problems)
 	}
 	if m, problems := load("DEPLOY=1"); m != nil || !strings.Contains(problems.Error(), "the environment has no TOKEN") {

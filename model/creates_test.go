@@ -111,7 +111,7 @@ func TestReplayKeepsFailedAttempts(t *testing.T) {
 		"the retry succeeds":       {[]Record{owe, guarded, failed, guarded, {Kind: RecordEnded, ID: id, End: EndChanged}}, restored, "", ""},
 		"forgotten":                {[]Record{owe, guarded, failed, {Kind: RecordForget}}, restored, "", ""},
 	} {
-		r, replayed := &Resource{Ref: Ref{"exec", "a"}, Footprint: Footprint{Creates: tt.now}}, Replay(tt.records)
+		r, replayed := &Resource{Ref: Ref{"exec", "a"}, Exec: &Exec{Creates: tt.now}}, Replay(tt.records)
 		for _, memory := range []Memory{replayed, Replay(replayed.Records())} {
 			if replaced, run := memory.FindReplacement(r).Path, memory.FindFailedRun(r); replaced != tt.replaced || run != tt.failedRun {
 				t.Errorf("%s: got %q and %q, want %q and %q", name, replaced, run, tt.replaced, tt.failedRun)

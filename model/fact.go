@@ -12,7 +12,7 @@ const FactType = "fact"
 // CheckType is the type name in the Body of a health check, which is decoded like a fact.
 const CheckType = "checks"
 
-// FactSetting is the prefix that marks a declared fact in Resource.Settings.
+// FactSetting is the prefix that marks a declared fact in Pruning.Settings.
 const FactSetting = "host."
 
 // Fact is a fact that the manifest declares and uses, but that has no value yet.
@@ -49,19 +49,19 @@ type Reading struct {
 
 // WatchesFactFiles reports whether the users of the fact in b fail after a change of its files. With any `require`, even an
 // empty list, the manifest has chosen the moment of reading. So has an Ansible task, by its position.
-func (b *Body) WatchesFactFiles() bool { return !b.Has("require") && !b.IsTask }
+func (b *Body) WatchesFactFiles() bool { return !b.Has("require") && !b.FromPlaybook }
 
 // Waiting is the placeholder Spec for a resource that uses an unread fact. It keeps the resource and its known dependencies
 // in the graph until the manifest is reloaded with the fact's value.
 type Waiting struct {
 	Facts   []string // ids of the unread facts, including those that they depend on
-	Inputs  []string // the part of About.Inputs that is already known
-	Sources []string // the part of About.Sources that is already known
+	Inputs  []string // the part of InputFiles.Inputs that is already known
+	Sources []string // the part of InputFiles.Sources that is already known
 	Path    string   // the path that the resource manages, or "" if unknown
 	Decides bool     // the facts determine whether the resource exists at all
 
 	ProjectFiles map[string]string // as in About
-	Surroundings Surroundings      // the part of About.Surroundings that is already known
+	Surroundings Surroundings      // the part of Display.Surroundings that is already known
 
 	HasUndoCommand bool // it is an `exec` whose `undo` is a command
 	LacksUndo      bool // it is an `exec` that makes a change, and has no `undo`
@@ -73,7 +73,10 @@ type Waiting struct {
 
 // About returns the inputs and sources that are already known.
 func (w *Waiting) About() About {
-	return About{Inputs: w.Inputs, Sources: w.Sources, ProjectFiles: w.ProjectFiles, Surroundings: w.Surroundings}
+	return About{
+		Files: InputFiles{Inputs: w.Inputs, Sources: w.Sources, ProjectFiles: w.ProjectFiles},
+		Shown: Display{Surroundings: w.Surroundings},
+	}
 }
 
 // Check returns the fact's error if reading it failed. Otherwise it reports that the resource may change, and after which

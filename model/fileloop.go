@@ -1,7 +1,5 @@
 package model
 
-import "github.com/settle-cm/settle/model/fileset"
-
 // FileLoop is a `for_each` that calls files(). A run uses it to name the files that the loop lacks, and to find the
 // outputs of a source that has left the loop. Its functions take absolute paths, read no disk, and are not safe for
 // concurrent use.
@@ -23,20 +21,4 @@ type FileLoop struct {
 	Matches func(path string) bool
 	// FindPattern returns the pattern through which a file that was missing during the load would add an item, or "".
 	FindPattern func(path string) string
-}
-
-// FindItemOutputs returns the `generates` of an item of a loop, and nil for any other resource.
-func (f *Footprint) FindItemOutputs() *fileset.Set {
-	if f.IsLoopItem {
-		return f.Generates
-	}
-	return nil
-}
-
-// ListCreates returns the paths under `creates`, or nil for a resource without them.
-func (f *Footprint) ListCreates() []string {
-	if f.Creates == nil {
-		return nil
-	}
-	return f.Creates.List()
 }

@@ -89,7 +89,7 @@ func (r *Resource) keepRefreshOwed(skipped Decision, ask *Ask) Decision {
 	if ask.Refresh != Yes || ask.Early {
 		return skipped
 	}
-	isService := slices.ContainsFunc(r.Objects, func(c Claim) bool { return c.Kind == ObjectUnit && c.IsExclusive() })
+	isService := slices.ContainsFunc(r.Objects.Claims, func(c Claim) bool { return c.Kind == ObjectUnit && c.IsExclusive() })
 	if isService && slices.Contains(skipped.Causes, Cause{Kind: CauseGuard, Property: "onlyif"}) {
 		skipped.Causes = append(skipped.Causes, Cause{Kind: CauseOwed})
 		skipped.Warnings = append(skipped.Warnings, skipped.Reason+": the refresh stays owed until the guard passes")

@@ -71,16 +71,16 @@ func Overlap(a, b string) bool {
 	return a == b || contains(a, b) || contains(b, a)
 }
 
-// Role is how a resource relates to an object in a Claim. It is unrelated to the roles in a manifest.
-type Role uint8
+// ClaimKind is how a resource relates to the object of a Claim.
+type ClaimKind uint8
 
 // The kinds of claims. See Body.Owns, Body.Removes, Body.Provides and Body.Needs.
 const (
-	RoleOwns Role = iota
-	RoleRemoves
-	RoleProvides
-	RoleNeeds
-	RoleFills // creates files below a path; the loader derives this from OccupiedPath.Fills
+	ClaimOwns ClaimKind = iota
+	ClaimRemoves
+	ClaimProvides
+	ClaimNeeds
+	ClaimFills // creates files below a path; the loader derives this from OccupiedPath.Fills
 )
 
 // Claim states that a resource manages, removes, provides or needs an object, or a part of one. Conflicts, implicit
@@ -88,41 +88,41 @@ const (
 type Claim struct {
 	Object
 	Part     string
-	Role     Role
+	Relation ClaimKind
 	Property string // the property that names the object; "" for the resource's name
 	Pos      Pos
 }
 
 // IsExclusive reports whether no other resource may own the same part.
-func (c *Claim) IsExclusive() bool { return c.Role == RoleOwns || c.Role == RoleRemoves }
+func (c *Claim) IsExclusive() bool { return c.Relation == ClaimOwns || c.Relation == ClaimRemoves }
 
 // Owns declares that the resource manages a part of an object. The loader rejects a second owner of an overlapping part,
 // and the engine never runs two owners of one object concurrently. The owner of a whole path, or of a Piece, runs after the
 // resource that creates the file or its directory.
 func (b *Body) Owns(property string, o Object, part string) {
-	b.claim(property, o, part, RoleOwns)
+	b.claim(property, o, part, ClaimOwns)
 	if o.Kind == ObjectPath && (part == Whole || IsPiece(part)) {
-		b.Reads = append(b.Reads, ReadPath{Path: o.Name, By: ByObject})
+		b.Objects.Reads = append(b.Objects.Reads, ReadPath{Path: o.Name, By: ByObject})
 	}
 }
 
 // Removes is like Owns, for a whole object that is declared absent. Resources that need or provide the object run before
 // this one.
-func (b *Body) Removes(property string, o Object) { b.claim(property, o, Whole, RoleRemoves) }
+func (b *Body) Removes(property string, o Object) { b.claim(property, o, Whole, ClaimRemoves) }
 
 // Provides declares that the resource may create an object that another resource may own, as a user resource creates a home
 // directory and a group. Resources that need the object run after this one. If the object is a path, so do the owners of
 // that path and of the paths below it. For other kinds, the owner runs first.
-func (b *Body) Provides(o Object) { b.claim("", o, Whole, RoleProvides) }
+func (b *Body) Provides(o Object) { b.claim("", o, Whole, ClaimProvides) }
 
 // Needs makes the resource depend on the resources that own or provide o. For a path, that includes a resource that creates
 // a parent directory.
 func (b *Body) Needs(o Object) {
 	if o.Kind == ObjectPath {
-		b.Reads = append(b.Reads, ReadPath{Path: o.Name, By: ByObject})
+		b.Objects.Reads = append(b.Objects.Reads, ReadPath{Path: o.Name, By: ByObject})
 		return
 	}
-	b.claim("", o, Whole, RoleNeeds)
+	b.claim("", o, Whole, ClaimNeeds)
 }
 
 // NeedsAccount calls Needs for the user and the group that the two properties name, if they are set.
@@ -135,6 +135,6 @@ func (b *Body) NeedsAccount(userProperty, groupProperty string) {
 	}
 }
 
-func (b *Body) claim(property string, o Object, part string, role Role) {
-	b.Objects = append(b.Objects, Claim{Object: o, Part: part, Role: role, Property: property, Pos: b.posOf(property)})
+func (b *Body) claim(property string, o Object, part string, kind ClaimKind) {
+	b.Objects.Claims = append(b.Objects.Claims, Claim{Object: o, Part: part, Relation: kind, Property: property, Pos: b.posOf(property)})
 }

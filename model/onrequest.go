@@ -8,11 +8,11 @@ import (
 
 // awaitsRequest reports whether r is off only because it has `on_request`. Selection.Select turns a requested command on.
 func (r *Resource) awaitsRequest() bool {
-	return r.OnRequest && r.Off != "" && r.OffBy.Property == "on_request"
+	return r.OnRequest && r.OffCause().Property == "on_request"
 }
 
 // IsDisabled reports whether r is off in every selection, because a condition is false.
-func (r *Resource) IsDisabled() bool { return r.Off != "" && !r.awaitsRequest() }
+func (r *Resource) IsDisabled() bool { return r.Off != nil && !r.awaitsRequest() }
 
 // names reports whether Only has the id or the alias of r.
 func (s Selection) names(r *Resource) bool {
@@ -41,7 +41,7 @@ func (s Selection) markRequested(m *Manifest) []bool {
 func (m *Manifest) enableRequests() {
 	for n := range m.Resources {
 		if r := &m.Resources[n]; r.awaitsRequest() {
-			r.Off, r.OffBy = "", OffCause{}
+			r.Off = nil
 		}
 	}
 }

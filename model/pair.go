@@ -14,7 +14,7 @@ type CommandPair struct {
 func (m *Manifest) MapFactUsers() map[string][]int {
 	users := map[string][]int{}
 	for n := range m.Resources {
-		if w, ok := m.Resources[n].Spec.(*Waiting); ok && w.Err == nil && m.Resources[n].Off == "" {
+		if w, ok := m.Resources[n].Spec.(*Waiting); ok && w.Err == nil && m.Resources[n].Off == nil {
 			for _, id := range w.Facts {
 				users[id] = append(users[id], n)
 			}

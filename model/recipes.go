@@ -19,7 +19,7 @@ func CompleteRef(text string) string {
 // OrderRecipes returns m.Order with the dependencies of each recipe in the order of its `require`. It returns nil if
 // no enabled recipe has several dependencies.
 func (m *Manifest) OrderRecipes() []int {
-	listsSeveral := func(r Resource) bool { return r.Footprint.IsRecipe && r.Off == "" && len(r.Upstream) > 1 }
+	listsSeveral := func(r Resource) bool { return r.IsTask() && r.Off == nil && len(r.Upstream) > 1 }
 	if len(m.Order) != len(m.Resources) || !slices.ContainsFunc(m.Resources, listsSeveral) {
 		return nil
 	}
@@ -56,7 +56,7 @@ func (s *recipeSorter) add(n int) {
 		return
 	}
 	s.isSeen[n] = true
-	if s.resources[n].Footprint.IsRecipe {
+	if s.resources[n].IsTask() {
 		for _, e := range s.resources[n].Upstream {
 			s.add(e.On)
 		}
@@ -64,7 +64,7 @@ func (s *recipeSorter) add(n int) {
 		return
 	}
 	for _, needed := range s.listUpToRecipes(n) {
-		if s.resources[needed].Footprint.IsRecipe {
+		if s.resources[needed].IsTask() {
 			s.add(needed)
 		} else {
 			s.order = append(s.order, needed)
@@ -79,7 +79,7 @@ func (s *recipeSorter) listUpToRecipes(n int) []int {
 	for todo := []int{n}; len(todo) > 0; todo = todo[1:] {
 		found = append(found, todo[0])
 		for _, e := range s.resources[todo[0]].Upstream {
-			if s.resources[e.On].Footprint.IsRecipe {
+			if s.resources[e.On].IsTask() {
 				found = append(found, e.On)
 			} else if !s.isSeen[e.On] {
 				s.isSeen[e.On], todo = true, append(todo, e.On)

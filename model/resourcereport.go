@@ -71,26 +71,26 @@ func NewResourceReport(r *Resource, result *Result, redact func(string) string) 
 	about := r.Spec.About()
 	report := ResourceReport{
 		Declaration: Declaration{
-			ID: result.ID, Type: r.Type, Name: r.Name, Alias: r.Alias, Description: r.Description, Tags: r.Tags, Instances: r.Instances, Pos: r.Pos,
+			ID: result.ID, Type: r.Type, Name: r.Name, Alias: r.Alias, Description: r.Description, Tags: r.Tags, Instances: r.Origin.Instances, Pos: r.Pos,
 		},
 		Status: result.Status, Action: result.Action, Ignored: result.Ignored, Reason: result.Reason, RefreshedBy: result.RefreshedBy,
-		RootCause: result.RootCause, Command: about.Command, Cwd: about.Cwd, Guards: append([]GuardResult{}, result.Guards...),
+		RootCause: result.RootCause, Command: about.Shown.Command, Cwd: about.Shown.Cwd, Guards: append([]GuardResult{}, result.Guards...),
 		Exit: result.Exit, Signal: result.Signal, Attempts: result.Attempts, DurationMS: result.Duration.Milliseconds(),
-		Output: result.Output, Truncated: result.Truncated, Diff: result.Diff, Warnings: []Problem{}, Values: r.Values,
+		Output: result.Output, Truncated: result.Truncated, Diff: result.Diff, Warnings: []Problem{}, Values: r.Origin.Values,
 		Causes:       slices.Clone(result.Causes),
 		Gauges:       result.Gauges,
 		CheckMS:      result.CheckDuration.Milliseconds(),
-		Presentation: Presentation{Expects: about.Expects},
+		Presentation: Presentation{Expects: about.Shown.Expects},
 	}
 	if HasCause(result.Causes, CauseChangedOutside) {
 		report.OutsideSince = result.LastRun
 	}
 	report.Brief = result.Brief
-	report.Brief.Defaults = r.Defaults
-	report.Brief.Surroundings = about.Surroundings
-	report.Brief.IsKnown = r.IsKnown
-	if r.Role != nil && result.Status != Stable {
-		report.Brief.Role = *r.Role
+	report.Brief.Defaults = r.Origin.Defaults
+	report.Brief.Surroundings = about.Shown.Surroundings
+	report.Brief.IsKnown = r.Origin.IsKnown
+	if r.Origin.Role != nil && result.Status != Stable {
+		report.Brief.Role = *r.Origin.Role
 	}
 	report.Verb = r.Verbs.choose(result.Action)
 	if about.Check {
@@ -107,7 +107,7 @@ func NewResourceReport(r *Resource, result *Result, redact func(string) string) 
 			w.OnceKey = w.Message
 		}
 	}
-	if about.Quiet {
+	if about.Shown.Quiet {
 		report.Output, report.Truncated = "", false
 	}
 	if r.Sensitive {

@@ -25,8 +25,9 @@ func (declared) Run(context.Context, model.Stage) (model.Effect, error) { return
 func TestReportRedactsSecretsInEveryText(t *testing.T) {
 	const secret = "hunter2"
 	resource := model.Resource{
-		Ref: model.Ref{Type: "exec", Name: "a"}, Description: secret, Values: []model.ValueUse{{Expression: secret, Value: secret}},
-		Spec: declared{model.About{Command: secret, Cwd: secret}},
+		Ref: model.Ref{Type: "exec", Name: "a"}, Description: secret,
+		Spec:   declared{model.About{Shown: model.Display{Command: secret, Cwd: secret}}},
+		Origin: model.Origin{Values: []model.ValueUse{{Expression: secret, Value: secret}}},
 	}
 	result := model.Result{
 		ID: "exec#a", Reason: secret, Guards: []model.GuardResult{{Command: secret}}, ProcessEnd: model.ProcessEnd{Output: secret}, Diff: secret, Warnings: []string{secret},
@@ -36,13 +37,17 @@ func TestReportRedactsSecretsInEveryText(t *testing.T) {
 	if err != nil || strings.Contains(string(text), secret) || strings.Count(string(text), "***") != 10 {
 		t.Errorf("%v: %s", err, text)
 	}
-	if resource.Values[0].Value != secret || result.Guards[0].Command != secret {
+	if resource.Origin.Values[0].Value != secret || result.Guards[0].Command != secret {
 		t.Error("the resource or its result was changed")
 	}
 }
 
 func TestReportOfSensitiveResourceShowsNoCommandOutputOrDiff(t *testing.T) {
-	resource := model.Resource{Ref: model.Ref{Type: "exec", Name: "a"}, Sensitive: true, Spec: declared{model.About{Command: "run hunter2"}}}
+	resource := model.Resource{
+		Ref:    model.Ref{Type: "exec", Name: "a"},
+		Spec:   declared{model.About{Shown: model.Display{Command: "run hunter2"}}},
+		Policy: model.Policy{Sensitive: true},
+	}
 	result := model.Result{ID: "exec#a", Guards: []model.GuardResult{{Command: "hunter2"}}, ProcessEnd: model.ProcessEnd{Output: "hunter2"}, Diff: "hunter2"}
 	text, err := json.Marshal(model.NewResourceReport(&resource, &result, nil))
 	if err != nil || strings.Contains(string(text), "hunter2") {

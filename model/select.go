@@ -52,7 +52,7 @@ func (s Selection) Select(m *Manifest) *Manifest {
 
 // matches reports whether Only or Tags selects r directly.
 func (s Selection) matches(r *Resource) bool {
-	return s.names(r) || !r.OnRequest && (len(s.Only)+len(s.Tags) == 0 || s.hasTagOf(r) || haveCommon(r.Instances, s.Only))
+	return s.names(r) || !r.OnRequest && (len(s.Only)+len(s.Tags) == 0 || s.hasTagOf(r) || haveCommon(r.Origin.Instances, s.Only))
 }
 
 // markSelected marks the resources that Only and Tags select, and everything
@@ -78,10 +78,10 @@ func (s Selection) markSelected(m *Manifest) []bool {
 		}
 		n := todo[len(todo)-1]
 		todo = todo[:len(todo)-1]
-		if len(s.Tags) > 0 && m.Resources[n].IsOfTask { // as in Ansible, it brings no earlier task along
+		if len(s.Tags) > 0 && m.Resources[n].Origin.FromPlaybook { // as in Ansible, it brings no earlier task along
 			continue
 		}
-		if m.Resources[n].Sharing != nil {
+		if m.Resources[n].Origin.Sharing != nil {
 			shared = append(shared, n)
 			continue
 		}
@@ -97,14 +97,14 @@ func (s Selection) markSelected(m *Manifest) []bool {
 
 // hasTagOf reports whether Tags selects a resource. As in Ansible, any tag selects a task with the tag always.
 func (s Selection) hasTagOf(r *Resource) bool {
-	return haveCommon(r.Tags, s.Tags) || len(s.Tags) > 0 && r.IsOfTask && slices.Contains(r.Tags, "always")
+	return haveCommon(r.Tags, s.Tags) || len(s.Tags) > 0 && r.Origin.FromPlaybook && slices.Contains(r.Tags, "always")
 }
 
 // markHandlers marks the handlers that a selected resource refreshes, but not the others that notify them.
 func markHandlers(m *Manifest, selected []bool) {
 	isNotified := func(e Edge) bool { return e.Refresh && selected[e.On] }
 	for _, n := range m.Order {
-		if r := &m.Resources[n]; r.IsHandler && slices.ContainsFunc(r.Upstream, isNotified) {
+		if r := &m.Resources[n]; r.Origin.IsHandler && slices.ContainsFunc(r.Upstream, isNotified) {
 			selected[n] = true
 		}
 	}
@@ -142,7 +142,7 @@ func findByName(manifests []*Manifest, name string) []string {
 			if r.Name == name || r.Alias == name {
 				ids = append(ids, r.ID())
 			}
-			for _, id := range r.Instances {
+			for _, id := range r.Origin.Instances {
 				if instance, _ := ParseRef(id); instance.Name == name {
 					ids = append(ids, id)
 				}
@@ -165,7 +165,7 @@ func (s Selection) FindUnknown(manifests []*Manifest) (refs, tags []string) {
 		for i := range m.Resources {
 			r := &m.Resources[i]
 			knownRefs[r.ID()], knownRefs[r.AliasID()] = true, true
-			for _, id := range r.Instances {
+			for _, id := range r.Origin.Instances {
 				knownRefs[id] = true
 			}
 			for _, tag := range r.Tags {
@@ -209,7 +209,7 @@ func (m *Manifest) keepSelected(selected []bool) *Manifest {
 				edges = append(edges, e)
 			}
 		}
-		r.Upstream, r.Sharing = edges, r.Sharing.withoutSparing()
+		r.Upstream, r.Origin.Sharing = edges, r.Origin.Sharing.withoutSparing()
 	}
 	for _, n := range m.Order {
 		if selected[n] {

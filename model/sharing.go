@@ -25,12 +25,12 @@ func (m *Manifest) ListNeeded(n int, isLacking func(on int) bool, chosen []strin
 		}
 	}
 	isSpared := func(*Resource) bool { return false }
-	if r.Sharing != nil && len(edges) > 0 {
+	if r.Origin.Sharing != nil && len(edges) > 0 {
 		lacking := map[string]bool{}
 		for _, e := range r.Upstream {
 			lacking[m.Resources[e.On].ID()] = isLacking(e.On)
 		}
-		isSpared = r.Sharing.spare(lacking, m.listFulfilled(n, isLacking), chosen)
+		isSpared = r.Origin.Sharing.spare(lacking, m.listFulfilled(n, isLacking), chosen)
 	}
 	for _, e := range edges {
 		if e.By > ByNotify || !isSpared(&m.Resources[e.On]) { // an implicit dependency is needed by the resource itself
@@ -87,7 +87,7 @@ func (s *Sharing) spare(lacking, fulfilled map[string]bool, chosen []string) fun
 		}
 	}
 	return func(on *Resource) bool {
-		isOfHeld := isHeld(on.Instances) && (on.Sharing == nil || !slices.ContainsFunc(on.Sharing.Ways, isOpen))
-		return hasOpenWay && (spared[on.ID()] || isOfHeld) && !slices.Contains(s.Own, on.ID()) && !haveCommon(s.Own, on.Instances)
+		isOfHeld := isHeld(on.Origin.Instances) && (on.Origin.Sharing == nil || !slices.ContainsFunc(on.Origin.Sharing.Ways, isOpen))
+		return hasOpenWay && (spared[on.ID()] || isOfHeld) && !slices.Contains(s.Own, on.ID()) && !haveCommon(s.Own, on.Origin.Instances)
 	}
 }

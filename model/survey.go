@@ -146,7 +146,7 @@ func (r *Resource) FindSource() string {
 		return ""
 	}
 	about := r.Spec.About()
-	sources := slices.AppendSeq(slices.Clone(about.Sources), maps.Keys(about.Decrypted))
+	sources := slices.AppendSeq(slices.Clone(about.Files.Sources), maps.Keys(about.Files.Decrypted))
 	if len(sources) != 1 {
 		return ""
 	}

@@ -19,7 +19,7 @@ func withPermanentDirs(t model.Type, site exec.Site) model.Type {
 	}
 	decode := t.Decode
 	t.Decode = func(b *model.Body) model.Spec {
-		dirs := b.Footprint.SelfDirs
+		dirs := b.Origin.SelfDirs
 		if dirs == nil {
 			return decode(b)
 		}
@@ -32,9 +32,9 @@ func withPermanentDirs(t model.Type, site exec.Site) model.Type {
 				b.Values[name] = v
 			}
 		}
-		b.Footprint.SelfDirs = maps.Clone(dirs)
+		b.Origin.SelfDirs = maps.Clone(dirs)
 		for dir, relative := range dirs {
-			b.Footprint.SelfDirs[site.Settled(dir)] = relative
+			b.Origin.SelfDirs[site.Settled(dir)] = relative
 		}
 		return decode(b)
 	}

@@ -68,7 +68,7 @@ func (s *site) apply(text string) (lasting string) {
 			former, err := table.Reversers["path"].Describe(s.Context(), subject, s.state)
 			s.must(err)
 			if !slices.ContainsFunc(s.returns, func(r model.Return) bool { return r.Object == subject.Object }) {
-				s.returns = append(s.returns, model.Return{Subject: subject, Former: former, Dir: s.state})
+				s.returns = append(s.returns, model.Return{UndoTarget: subject, Former: former, Dir: s.state})
 			}
 		}
 		_, err = m.Resources[n].Spec.Run(s.Context(), model.Stage{})
@@ -99,7 +99,7 @@ func (s *site) undo() (said string) {
 		s.must(err)
 		if effect.Finally != nil {
 			effect.Finally()
-		} else if now, _ := reverser.Describe(s.Context(), r.Subject, ""); now.Sum != r.Former.Sum {
+		} else if now, _ := reverser.Describe(s.Context(), r.UndoTarget, ""); now.Sum != r.Former.Sum {
 			s.Errorf("%s has the sum %q, and had %q", r.Name, now.Sum, r.Former.Sum)
 		}
 	}

@@ -20,8 +20,8 @@ func (d *declaredSources) watch(t model.Type) model.Type {
 		if b.Off {
 			return spec
 		}
-		for _, c := range b.Objects {
-			if c.Kind == model.ObjectPath && c.Role == model.RoleOwns && model.Overlap(c.Part, model.PartContent) {
+		for _, c := range b.Objects.Claims {
+			if c.Kind == model.ObjectPath && c.Relation == model.ClaimOwns && model.Overlap(c.Part, model.PartContent) {
 				d.add(c.Name)
 			}
 		}

@@ -71,8 +71,8 @@ func watchSSHD(t model.Type, server service.SSHD, adviser sshdAdviser) model.Typ
 	decode := t.Decode
 	t.Decode = func(b *model.Body) model.Spec {
 		spec := decode(b)
-		at := slices.IndexFunc(b.Objects, func(c model.Claim) bool {
-			return c.Kind == model.ObjectPath && c.Role == model.RoleOwns && c.Part != model.PartAttributes && model.FindGrantor(c.Name) == "sshd"
+		at := slices.IndexFunc(b.Objects.Claims, func(c model.Claim) bool {
+			return c.Kind == model.ObjectPath && c.Relation == model.ClaimOwns && c.Part != model.PartAttributes && model.FindGrantor(c.Name) == "sshd"
 		})
 		if at < 0 || b.Off {
 			return spec
@@ -82,7 +82,7 @@ func watchSSHD(t model.Type, server service.SSHD, adviser sshdAdviser) model.Typ
 		if property, isPart := map[string]string{"line": "line", "block": "content"}[t.Name]; isPart {
 			text = new(b.Text(property))
 		}
-		file := b.Objects[at].Name
+		file := b.Objects.Claims[at].Name
 		if b.Text("ensure") != "absent" {
 			adviser.watch(b, file, text)
 		}

@@ -29,14 +29,14 @@ func (a sshdAdviser) isDeclared(file string) bool {
 	return found
 }
 
-// watch sets b.Footprint.Review and Advise for an sshd configuration file, or for the part of it in text.
+// watch sets b.Hooks.Review and Advise for an sshd configuration file, or for the part of it in text.
 func (a sshdAdviser) watch(b *model.Body, file string, text *string) {
 	if text == nil {
 		a.declared.Store(file, true)
 	}
 	d := sshd.Declaration{File: file, Text: text}
 	d.IsPlaced = text != nil && b.Text("insert_after") != ""
-	b.Footprint.Review = func(ctx context.Context, ahead *model.Foresight) []string {
+	b.Hooks.Review = func(ctx context.Context, ahead *model.Foresight) []string {
 		findings := a.review(file, text, ahead)
 		if !d.IsOfThisMachine() || ahead.ChangesBelow(sshd.Dir) { // sshd and systemd know only the present files
 			return findings
@@ -44,7 +44,7 @@ func (a sshdAdviser) watch(b *model.Body, file string, text *string) {
 		return slices.Concat(findings, d.FindIneffective(ctx, a.env), a.compareWithSocket(ctx, d.ListListenAddresses()))
 	}
 	if d.IsOfThisMachine() {
-		b.Footprint.Advise = func(ctx context.Context, ahead *model.Foresight) []string {
+		b.Hooks.Advise = func(ctx context.Context, ahead *model.Foresight) []string {
 			return guess.ForeseeClosedLogin(ctx, a.env, a.accounts, d, ahead)
 		}
 	}

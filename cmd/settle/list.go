@@ -37,7 +37,7 @@ func (c *listCommand) run(a *app) []exit.Ending {
 		r := &l.Manifest.Resources[i]
 		// a copy of no tags is [] in JSON, and not null
 		rows[i] = publish.Listed{ID: r.ID(), Alias: r.Alias, Description: l.Redactor.Redact(r.Description), Tags: append([]string{}, r.Tags...), File: r.File, Line: r.Line}
-		rows[i].Instances, rows[i].OnRequest = r.Instances, r.OnRequest
+		rows[i].Instances, rows[i].OnRequest = r.Origin.Instances, r.OnRequest
 	}
 	a.environSecrets.RedactData(&rows)
 	if c.Output == "json" {

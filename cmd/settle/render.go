@@ -43,7 +43,7 @@ func (c *renderCommand) run(a *app) []exit.Ending {
 		return []exit.Ending{a.reportRefusal(l, c.Output)}
 	}
 	for _, r := range l.Whole.Resources {
-		a.environSecrets.Add(redact.ListEnvironSecrets(r.Spec.About().Environ)...)
+		a.environSecrets.Add(redact.ListEnvironSecrets(r.Spec.About().Shown.Environ)...)
 	}
 	source := l.Source
 	source.Redacted = a.environSecrets.List()

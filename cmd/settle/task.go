@@ -200,7 +200,7 @@ func findTasks(m *model.Manifest, names []string, path string) (ids []string, re
 	for n := range m.Resources {
 		if r := &m.Resources[n]; r.Type == "exec" {
 			byName[r.Alias], byName[r.AliasID()], byName[r.Name], byName[r.ID()] = r.ID(), r.ID(), r.ID(), r.ID()
-			known, takesArguments[r.ID()] = append(known, r.Name), r.Footprint.TakesArguments
+			known, takesArguments[r.ID()] = append(known, r.Name), r.TakesArguments()
 		}
 	}
 	for _, name := range names {
@@ -230,12 +230,12 @@ func findTasks(m *model.Manifest, names []string, path string) (ids []string, re
 // loop's item needs a description. It leaves out the commands of roles, and those whose condition is false.
 func listTasks(m *model.Manifest) (tasks []*model.Resource) {
 	for n := range m.Resources {
-		if r := &m.Resources[n]; r.Type == "exec" && len(r.Instances) == 0 && !r.IsDisabled() {
+		if r := &m.Resources[n]; r.Type == "exec" && len(r.Origin.Instances) == 0 && !r.IsDisabled() {
 			tasks = append(tasks, r)
 		}
 	}
 	isHelper := func(r *model.Resource) bool {
-		isCallable := r.Footprint.IsRecipe && r.OnRequest && !r.Footprint.IsLoopItem
+		isCallable := r.IsTask() && r.OnRequest && !r.Origin.IsLoopItem
 		return r.Description == "" && !isCallable
 	}
 	if listed := slices.DeleteFunc(slices.Clone(tasks), isHelper); len(listed) > 0 {

@@ -50,9 +50,9 @@ func (d *decoder) addScheduling(body *model.Body, n int) {
 // names and cycles.
 func (d *decoder) addSteps(body *model.Body, n int) {
 	r := &d.out.Resources[n]
-	r.OnRequest, r.Footprint.IsGroup, r.Footprint.Steps = true, true, []model.Step{}
+	r.OnRequest, r.Exec.IsGroup, r.Exec.Steps = true, true, []model.Step{}
 	for _, item := range body.Each("steps") {
-		r.Footprint.Steps = append(r.Footprint.Steps, model.Step{Text: item.Text})
+		r.Exec.Steps = append(r.Exec.Steps, model.Step{Text: item.Text})
 		name := entry.Reference{Text: "exec#" + strings.TrimPrefix(item.Text, "exec#"), Line: int32(item.Line), Column: int32(item.Column)}
 		step := entry.References{From: n, File: item.File, IsStep: true, Items: []entry.Reference{name}}
 		d.out.Links[model.ByRequire] = append(d.out.Links[model.ByRequire], step)

@@ -44,8 +44,8 @@ type Declaration struct {
 	wrong          map[string]bool
 	properties     *yaml.Node
 	waiting        waiting
-	digest         model.Digest // see model.Resource.Unevaluated
-	mergedDefaults model.Digest // see model.Resource.MergedDefaults
+	digest         model.Digest // see model.ResourceDigests.Unevaluated
+	mergedDefaults model.Digest // see model.ResourceDigests.MergedDefaults
 	object         string       // see WaitingObject
 }
 

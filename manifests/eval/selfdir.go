@@ -26,7 +26,7 @@ func (e *Env) lookupDir(f Frame, found *Found) string {
 }
 
 // ListSelfDirs returns nil unless the resource uses ${self.dir} or belongs to a role. A resource in a role may get the
-// directory through any property of the instance. The result is for model.Footprint.SelfDirs.
+// directory through any property of the instance. The result is for model.Origin.SelfDirs.
 func (e *Env) ListSelfDirs(s *Scope, found Found) model.SelfDirs {
 	if !found.usesSelfDir && !s.IsClosed() {
 		return nil

@@ -36,7 +36,7 @@ func (w walker) walkRecipes(n *yaml.Node) {
 		}
 		w.splitArguments(properties)
 		w.addImplied(name, properties)
-		w.visit(Item{Kind: Resource, Type: v, Name: name, Properties: properties, IsRecipe: true})
+		w.visit(Item{Kind: Resource, Type: v, Name: name, Properties: properties, IsTask: true})
 	}
 }
 

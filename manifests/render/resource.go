@@ -127,7 +127,7 @@ func makeAbsolute(dir string, v model.Value) model.Value {
 // not be written out.
 func findUnused(v *schema.Vocabulary, body *model.Body) map[string]bool {
 	own := *body
-	own.Values, own.Claims, own.Problems, own.Warnings = map[string]model.Value{}, nil, nil, nil
+	own.Values, own.PathClaims, own.Problems, own.Warnings = map[string]model.Value{}, nil, nil, nil
 	hasDefaults := false
 	for word, read := range body.Values {
 		hasDefaults = hasDefaults || read.Default

@@ -15,7 +15,7 @@ func admitBraces(in entry.Entries, sink *entry.Sink) bool {
 		if err := budget.CheckBraces(p.Rest); err != nil {
 			r, advice := &in.Resources[n], model.AdviceOf(err)
 			subject := entry.Subject{ID: in.IDs[n], Property: property}
-			sink.RefuseValue(subject.Problem(r.Pos, advice.Message, advice.Suggestion), r.Values)
+			sink.RefuseValue(subject.Problem(r.Pos, advice.Message, advice.Suggestion), r.Origin.Values)
 			isAdmitted = false
 		}
 	}
@@ -25,8 +25,8 @@ func admitBraces(in entry.Entries, sink *entry.Sink) bool {
 		}
 	}
 	for n := range in.Resources {
-		if r := &in.Resources[n]; r.Footprint.Generates != nil && r.Off == "" {
-			for _, p := range r.Footprint.Generates.Include {
+		if r := &in.Resources[n]; r.Generates() != nil && r.Off == nil {
+			for _, p := range r.Generates().Include {
 				check(n, "generates", p)
 			}
 		}

@@ -11,7 +11,7 @@ func addCollective(in entry.Entries, sink *entry.Sink) {
 	var objects []model.Object
 	providers := map[model.Object][]int{}
 	for n, c := range claims(in) {
-		if !c.IsCollective() || c.Role != model.RoleProvides {
+		if !c.IsCollective() || c.Relation != model.ClaimProvides {
 			continue
 		}
 		if providers[c.Object] == nil {
@@ -38,7 +38,7 @@ func waitForAll(in entry.Entries, o model.Object, providers []int, sink *entry.S
 	}
 	var edges [][2]int
 	for n, c := range claims(in) {
-		if c.Object != o || c.Role != model.RoleNeeds || goesFirst[n] {
+		if c.Object != o || c.Relation != model.ClaimNeeds || goesFirst[n] {
 			continue
 		}
 		for _, provider := range providers {

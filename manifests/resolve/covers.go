@@ -28,7 +28,7 @@ func resolveCovers(in *entry.Entries, names *names, opts Options, sink *entry.Si
 func resolvePins(in *entry.Entries, names *names, opts Options, sink *entry.Sink) {
 	for _, p := range in.Pins {
 		subject := entry.Subject{ID: in.IDs[p.From], Property: entry.Pins}
-		in.Resources[p.From].Pins = names.listIDs(subject, p.References, opts, sink)
+		in.Resources[p.From].Undo.Pins = names.listIDs(subject, p.References, opts, sink)
 	}
 }
 

@@ -10,7 +10,7 @@ import (
 // refuseGroupTriggers refuses `subscribe`, `notify` and `closes` with the exact name of a group. A group never runs, so the
 // refresh or the cleanup would be lost. Call it before patterns are expanded, which may match a group by chance.
 func refuseGroupTriggers(in entry.Entries, names *names, sink *entry.Sink) {
-	if !slices.ContainsFunc(in.Resources, func(r model.Resource) bool { return r.Footprint.IsGroup }) {
+	if !slices.ContainsFunc(in.Resources, func(r model.Resource) bool { return r.IsGroup() }) {
 		return
 	}
 	for by := range in.Links {
@@ -25,7 +25,7 @@ func refuseGroupTriggers(in entry.Entries, names *names, sink *entry.Sink) {
 			for i := range links.Items {
 				link := links.Link(i)
 				ref, _ := model.ParseRef(link.Text)
-				if n, exists := names.indexes[ref]; exists && in.Resources[n].Footprint.IsGroup {
+				if n, exists := names.indexes[ref]; exists && in.Resources[n].IsGroup() {
 					subject := entry.Subject{ID: in.IDs[link.From], Property: property}
 					sink.Refuse(subject.Problem(link.Pos, in.IDs[n]+" is a group, which neither changes nor runs", "name its commands instead"))
 				}
@@ -40,12 +40,12 @@ func expandGroups(resources []model.Resource, indexes []int) (expanded []int) {
 	isSeen := map[int]bool{}
 	for open := slices.Clone(indexes); len(open) > 0; open = open[1:] {
 		n := open[0]
-		if !resources[n].Footprint.IsGroup {
+		if !resources[n].IsGroup() {
 			expanded = append(expanded, n)
 			continue
 		}
 		for _, e := range resources[n].Upstream {
-			if e.By == model.ByRequire && !isSeen[n] && !resources[e.On].Footprint.IsConcurrent {
+			if e.By == model.ByRequire && !isSeen[n] && !resources[e.On].IsConcurrent() {
 				open = append(open, e.On)
 			}
 		}

@@ -101,6 +101,6 @@ func refuseSecondPaths(in entry.Entries, sink *entry.Sink) {
 		r := &in.Resources[p.Resource]
 		message := fmt.Sprintf("%s is already declared by %s at %s, as %s", p.Path, in.IDs[o.Resource], entry.Line(in.Resources[o.Resource].Pos), o.Path)
 		problem := entry.Subject{ID: in.IDs[p.Resource]}.Problem(r.Pos, message, "a declared link leads there: declare all of it in one place")
-		sink.RefuseValue(problem, r.Values)
+		sink.RefuseValue(problem, r.Origin.Values)
 	}
 }

@@ -25,7 +25,7 @@ type loopPattern struct {
 
 // findLoop returns the position that all items of the resource's loop share, or the zero value outside a loop.
 func findLoop(r *model.Resource) model.Pos {
-	if r.Footprint.IsLoopItem {
+	if r.Origin.IsLoopItem {
 		return r.Pos
 	}
 	return model.Pos{}
@@ -34,7 +34,7 @@ func findLoop(r *model.Resource) model.Pos {
 // chainLoops fills loopIndex.consumers.
 func (x *outputIndex) chainLoops(resources []model.Resource, readers []entry.ReadPath) {
 	for _, r := range readers {
-		if !resources[r.Resource].Footprint.IsLoopItem || r.Input.Rest != "" {
+		if !resources[r.Resource].Origin.IsLoopItem || r.Input.Rest != "" {
 			continue
 		}
 		if outputs := x.byPrefix[literalPrefix(r.Input.Pattern)]; len(outputs) > 0 {

@@ -57,7 +57,7 @@ func (x *names) addName(n int, r *model.Resource, sink *entry.Sink) {
 		message = fmt.Sprintf("already the alias of %s at %s", x.in.IDs[other], entry.Line(first.Pos))
 	}
 	p := entry.Subject{ID: x.in.IDs[n]}.Problem(r.Pos, message, suggestion)
-	sink.RefuseValue(p, r.Values)
+	sink.RefuseValue(p, r.Origin.Values)
 }
 
 // hasHiddenCredentials reports whether the name of a command has *** in place of a URL's credentials.
@@ -91,7 +91,7 @@ func (x *names) addAlias(n int, r *model.Resource, sink *entry.Sink) {
 			message, suggestion = x.explainTwoIncludes(other, n)
 		}
 		p := entry.Subject{ID: x.in.IDs[n], Property: "alias"}.Problem(x.in.AliasPos[n], message, suggestion)
-		sink.RefuseValue(p, r.Values)
+		sink.RefuseValue(p, r.Origin.Values)
 	}
 }
 
@@ -107,7 +107,7 @@ func (x *names) find(link entry.Link, property string, opts Options, sink *entry
 	from := &x.in.Resources[link.From]
 	refuse := func(message, suggestion string) {
 		p := cmp.Or(x.in.Subjects[link.Pos], entry.Subject{ID: x.in.IDs[link.From], Property: property}).Problem(link.Pos, message, suggestion)
-		sink.RefuseValue(p, from.Values)
+		sink.RefuseValue(p, from.Origin.Values)
 	}
 	ref, ok := model.ParseRef(link.Text)
 	if !ok {
@@ -180,7 +180,7 @@ func (x *names) suggestName(text, name string) string {
 			if alias := x.in.Resources[n].AliasID(); alias != "" {
 				x.all = append(x.all, alias)
 			}
-			x.all = append(x.all, x.in.Resources[n].Instances...)
+			x.all = append(x.all, x.in.Resources[n].Origin.Instances...)
 		}
 	}
 	if x.guesses += len(x.all); x.guesses > entry.MaxGuesses {

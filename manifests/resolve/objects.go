@@ -14,8 +14,8 @@ import (
 func claims(in entry.Entries) iter.Seq2[int, *model.Claim] {
 	return func(yield func(int, *model.Claim) bool) {
 		for n := range in.Resources {
-			for i := range in.Resources[n].Objects {
-				if !yield(n, &in.Resources[n].Objects[i]) {
+			for i := range in.Resources[n].Objects.Claims {
+				if !yield(n, &in.Resources[n].Objects.Claims[i]) {
 					return
 				}
 			}
@@ -98,9 +98,9 @@ func areTasks(in entry.Entries, a, b int) bool {
 // shareDirectory reports whether directory only declares a directory that filler creates and fills, such as a mount point
 // or a git checkout. That is not a conflict.
 func shareDirectory(in entry.Entries, directory, filler owner) bool {
-	provides := func(c model.Claim) bool { return c.Role == model.RoleProvides && c.Object == filler.Object }
-	return in.Resources[directory.resource].Footprint.Directory && directory.Part == model.PartContent && filler.Part == model.PartContent &&
-		slices.ContainsFunc(in.Resources[filler.resource].Objects, provides)
+	provides := func(c model.Claim) bool { return c.Relation == model.ClaimProvides && c.Object == filler.Object }
+	return in.Resources[directory.resource].IsDirectory() && directory.Part == model.PartContent && filler.Part == model.PartContent &&
+		slices.ContainsFunc(in.Resources[filler.resource].Objects.Claims, provides)
 }
 
 func refuseOwner(in entry.Entries, second, first owner, sink *entry.Sink) {
@@ -120,7 +120,7 @@ func refuseOwner(in entry.Entries, second, first owner, sink *entry.Sink) {
 		subject.Property = ""
 		message, suggestion = fmt.Sprintf("%s is written by %s already", second.Object, other), "let one resource write it"
 	}
-	sink.RefuseValue(subject.Problem(second.Pos, message, suggestion), in.Resources[second.resource].Values)
+	sink.RefuseValue(subject.Problem(second.Pos, message, suggestion), in.Resources[second.resource].Origin.Values)
 }
 
 // addNeeds makes each resource depend on the resources that create the objects it needs, and orders an object's removal
@@ -130,15 +130,15 @@ func addNeeds(in entry.Entries, sink *entry.Sink) {
 	makers, homes := map[model.Object][]owner{}, map[string]int{}
 	for n, c := range claims(in) {
 		switch {
-		case c.Kind == model.ObjectPath && c.Role == model.RoleProvides:
+		case c.Kind == model.ObjectPath && c.Relation == model.ClaimProvides:
 			homes[c.Name] = n
-		case c.Kind != model.ObjectPath && c.Role != model.RoleNeeds:
+		case c.Kind != model.ObjectPath && c.Relation != model.ClaimNeeds:
 			makers[c.Object] = append(makers[c.Object], owner{n, c})
 		}
 	}
 	var edges [][2]int
 	for n, c := range claims(in) {
-		if c.Role == model.RoleNeeds && !c.IsCollective() {
+		if c.Relation == model.ClaimNeeds && !c.IsCollective() {
 			edges = appendNeeds(edges, n, makers[c.Object])
 		}
 		if len(edges) > entry.MaxLinks {
@@ -154,7 +154,7 @@ func appendNeeds(edges [][2]int, n int, makers []owner) [][2]int {
 	for _, maker := range makers {
 		switch {
 		case maker.resource == n:
-		case maker.Role == model.RoleRemoves:
+		case maker.Relation == model.ClaimRemoves:
 			edges = append(edges, [2]int{maker.resource, n})
 		default:
 			edges = append(edges, [2]int{n, maker.resource})
@@ -173,7 +173,7 @@ func listProvided(in entry.Entries, makers map[model.Object][]owner, homes map[s
 		case !c.IsExclusive():
 		case c.Kind != model.ObjectPath:
 			for _, other := range makers[c.Object] {
-				if other.Role == model.RoleProvides {
+				if other.Relation == model.ClaimProvides {
 					edges = appendNeeds(edges, other.resource, []owner{{n, c}})
 				}
 			}
@@ -205,11 +205,11 @@ func indexEditors(in entry.Entries) map[string][]int {
 	return editors
 }
 
-// addFills adds a RoleFills claim to each resource that creates undeclared files below its path.
+// addFills adds a ClaimFills claim to each resource that creates undeclared files below its path.
 func addFills(in entry.Entries) {
 	for _, p := range in.Occupied {
 		if r := &in.Resources[p.Resource]; p.Fills {
-			r.Objects = append(r.Objects, model.Claim{Object: model.PathObject(p.Path), Role: model.RoleFills})
+			r.Objects.Claims = append(r.Objects.Claims, model.Claim{Object: model.PathObject(p.Path), Relation: model.ClaimFills})
 		}
 	}
 }
@@ -229,7 +229,7 @@ func addCreates(in entry.Entries) {
 	for _, m := range append(listOutputBases(in.Resources), in.Makes...) {
 		if len(m.Path) <= entry.MaxPath && findNearest(m.Path, purged, found) >= 0 {
 			r := &in.Resources[m.Resource]
-			r.Objects = append(r.Objects, model.Claim{Object: model.PathObject(m.Path), Role: model.RoleNeeds})
+			r.Objects.Claims = append(r.Objects.Claims, model.Claim{Object: model.PathObject(m.Path), Relation: model.ClaimNeeds})
 		}
 	}
 }

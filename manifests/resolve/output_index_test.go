@@ -10,7 +10,7 @@ import (
 func TestEqualInputsAreComparedOnce(t *testing.T) {
 	outputs := []fileset.Pattern{{Base: "/p/a"}, {Base: "/p/b"}}
 	resources := make([]model.Resource, 1)
-	resources[0].Footprint.Generates = &fileset.Set{Include: outputs}
+	resources[0].Exec = &model.Exec{Generates: &fileset.Set{Include: outputs}}
 	x, all := newOutputIndex(resources), fileset.Pattern{Base: "/p"}
 	first := x.listMatches(&fileset.Input{Pattern: all}, model.Pos{})
 	cost := x.cost
@@ -42,8 +42,8 @@ func TestWhichOutputsALoopTakesForFiles(t *testing.T) {
 		{name: "single reader", output: "out/a.o", writer: other, mayMatch: true},
 	} {
 		resources := []model.Resource{{Pos: c.writer}}
-		resources[0].Footprint.IsLoopItem = c.writer != model.Pos{}
-		resources[0].Footprint.Generates = &fileset.Set{Include: []fileset.Pattern{fileset.Parse("/p", c.output)}}
+		resources[0].Origin.IsLoopItem = c.writer != model.Pos{}
+		resources[0].Exec = &model.Exec{Generates: &fileset.Set{Include: []fileset.Pattern{fileset.Parse("/p", c.output)}}}
 		x := newOutputIndex(resources)
 		if c.isLaterStage {
 			x.loops.consumers = map[model.Pos]map[model.Pos]bool{reader: {other: true}}

@@ -14,7 +14,7 @@ import (
 
 func (g *pairing) refuse(p *pair, message, suggestion string) {
 	subject := entry.Subject{ID: g.IDs[p.closer], Property: entry.Closes}
-	g.sink.RefuseValue(subject.Problem(p.pos, message, suggestion), g.Resources[p.closer].Values)
+	g.sink.RefuseValue(subject.Problem(p.pos, message, suggestion), g.Resources[p.closer].Origin.Values)
 }
 
 // addPair validates one reference under `closes`, and adds its pair.
@@ -25,7 +25,7 @@ func (g *pairing) addPair(link entry.Link, names *names) {
 	opener, closer := &g.Resources[n], &g.Resources[link.From]
 	_, lacksFact := closer.Spec.(*model.Waiting)
 	switch {
-	case !exists && (closer.Off != "" || lacksFact): // the opener exists on other hosts, or once the fact is read
+	case !exists && (closer.Off != nil || lacksFact): // the opener exists on other hosts, or once the fact is read
 	case !exists || opener.Type != closer.Type || opener == closer:
 		g.refuse(p, link.Text+" is not the name of another command", "name one exec resource, without a pattern")
 	case opener.IsOpener():
@@ -35,7 +35,7 @@ func (g *pairing) addPair(link entry.Link, names *names) {
 	default:
 		closer.Pair = &model.CommandPair{Opener: opener.ID(), Closer: closer.ID()}
 		opener.Pair = closer.Pair
-		opener.Stays, closer.Stays = false, false
+		opener.Undo.Stays, closer.Undo.Stays = false, false
 		g.pairs = append(g.pairs, p)
 		g.checkOpener(p)
 	}
@@ -44,7 +44,7 @@ func (g *pairing) addPair(link entry.Link, names *names) {
 func (g *pairing) checkOpener(p *pair) {
 	opener, closer := &g.Resources[p.opener], &g.Resources[p.closer]
 	waiting, _ := opener.Spec.(*model.Waiting)
-	if isEnabled := opener.Off == "" && (waiting == nil || !waiting.Decides); isEnabled && closer.Off != "" && !closer.OffBy.IsUndecided {
+	if isEnabled := opener.Off == nil && (waiting == nil || !waiting.Decides); isEnabled && closer.Off != nil && !closer.OffCause().IsUndecided {
 		g.refuse(p, "its condition is false, so nothing would close "+opener.ID(), "give both commands the same when, or skip this one with onlyif")
 	}
 	property, has := g.NotForOpeners[p.opener]
@@ -154,7 +154,7 @@ func (g *pairing) checkBetween(group []*pair, unpaired []int) {
 // are in different files, any command counts.
 func (g *pairing) isWrittenInside(n int, p *pair) bool {
 	r, opener, closer := &g.Resources[n], &g.Resources[p.opener], &g.Resources[p.closer]
-	if r.Type != opener.Type || r.Off != "" {
+	if r.Type != opener.Type || r.Off != nil {
 		return false
 	}
 	precedes := func(a, b model.Pos) bool { return a.File == b.File && cmp.Or(a.Line-b.Line, a.Column-b.Column) < 0 }

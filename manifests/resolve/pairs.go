@@ -174,8 +174,8 @@ func (g *pairing) shareFacts(p *pair) {
 			"let the command read that value itself, or give a fixed name to what is opened")
 	case openerWaits:
 		own.Facts = append(own.Facts, closer.Facts...)
-	case opener.Off == "":
-		opener.Spec = &model.Waiting{Facts: slices.Clone(closer.Facts), Surroundings: opener.Spec.About().Surroundings}
+	case opener.Off == nil:
+		opener.Spec = &model.Waiting{Facts: slices.Clone(closer.Facts), Surroundings: opener.Spec.About().Shown.Surroundings}
 		if opener.Guards != nil {
 			opener.Guards.Inherited = nil // they run once the facts are read
 		}

@@ -50,8 +50,8 @@ func markManagedFiles(in entry.Entries) {
 	for i := 0; isUsed && i < len(in.Occupied); i++ {
 		p := &in.Occupied[i]
 		r := &in.Resources[p.Resource]
-		isWritten := !p.Absent && (r.Footprint.Leaf || p.Fills)
-		if isWritten && r.Type == "file" && r.Off == "" {
+		isWritten := !p.Absent && (r.IsLeaf() || p.Fills)
+		if isWritten && r.Type == "file" && r.Off == nil {
 			declared.Include = append(declared.Include, fileset.Pattern{Base: p.Path})
 		}
 	}

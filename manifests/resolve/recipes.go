@@ -12,7 +12,7 @@ import (
 // task with `steps`, which nothing can require. Call it after patterns are expanded.
 func requestMatchedRecipes(in entry.Entries, names *names, named requests) {
 	for _, links := range in.Links[model.ByRequire] {
-		if !in.Resources[links.From].Footprint.IsRecipe || links.IsDerived || links.Closes {
+		if !in.Resources[links.From].IsTask() || links.IsDerived || links.Closes {
 			continue
 		}
 		for _, item := range links.Items {
@@ -25,7 +25,7 @@ func requestMatchedRecipes(in entry.Entries, names *names, named requests) {
 }
 
 func isRequestable(r *model.Resource) bool {
-	return r.Footprint.IsRecipe && r.OnRequest && !hasSteps(*r)
+	return r.IsTask() && r.OnRequest && !hasSteps(*r)
 }
 
 // requestGenerators makes a task require the tasks that certainly generate its `inputs`. Each of pairs is {reader,
@@ -33,7 +33,7 @@ func isRequestable(r *model.Resource) bool {
 func requestGenerators(resources []model.Resource, pairs [][2]int) {
 	isPair := map[[2]int]bool{}
 	for _, pair := range pairs {
-		if resources[pair[0]].Footprint.IsRecipe && isRequestable(&resources[pair[1]]) {
+		if resources[pair[0]].IsTask() && isRequestable(&resources[pair[1]]) {
 			isPair[pair] = true
 		}
 	}

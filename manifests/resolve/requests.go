@@ -48,17 +48,17 @@ func (named requests) check(names *names, link entry.Link, by model.EdgeKind, si
 		subject := entry.Subject{ID: in.IDs[link.From], Property: by.String()}
 		suggestion := "drop the reference or on_request, or give on_request to both commands"
 		switch {
-		case in.Resources[dependent].Type == model.FactType && in.Resources[dependent].Keep:
+		case in.Resources[dependent].Type == model.FactType && in.Resources[dependent].Prune.Keep:
 			suggestion = "drop the reference or on_request, because any run may write the file of a fact with generate"
 		case in.Resources[dependent].Type == model.FactType:
 			suggestion = "replace notify by before"
 		case by == model.BySubscribe, by == model.ByNotify: // a subscriber cannot have on_request
 			suggestion = "drop the reference or on_request"
-			if in.Resources[first].Footprint.IsRecipe {
+			if in.Resources[first].IsTask() {
 				message = in.IDs[first] + " is a task, so " + in.IDs[dependent] + " cannot subscribe to it"
 				suggestion = "move it from tasks to resources, where settle apply runs it too"
 			}
-		case by == model.ByRequire && in.Resources[first].Footprint.IsRecipe:
+		case by == model.ByRequire && in.Resources[first].IsTask():
 			message = in.IDs[first] + " is a task, which settle apply never runs, so " + in.IDs[dependent] + " cannot require it"
 			suggestion = "move the task under resources; to set only the order, give it before: " + in.IDs[dependent]
 		case by == model.ByRequire:
@@ -71,7 +71,7 @@ func (named requests) check(names *names, link entry.Link, by model.EdgeKind, si
 // mayDependOnRequest reports whether r may have a dependency of this kind on a command with `on_request`.
 func mayDependOnRequest(r *model.Resource, by model.EdgeKind) bool {
 	if r.Type == model.FactType {
-		return !r.Keep && (by == model.ByRequire || by == model.ByBefore)
+		return !r.Prune.Keep && (by == model.ByRequire || by == model.ByBefore)
 	}
 	return r.OnRequest || by == model.ByBefore
 }
@@ -87,7 +87,7 @@ func limitRequests(in entry.Entries, named requests, sink *entry.Sink) {
 				subject := entry.Subject{ID: in.IDs[n], Property: "on_request"}
 				sink.Refuse(subject.Problem(r.Pos, message, "replace subscribe by require, or notify by before"))
 			}
-			if r.Footprint.IsRecipe && e.By == model.ByRequire && isRequestable(&in.Resources[e.On]) {
+			if r.IsTask() && e.By == model.ByRequire && isRequestable(&in.Resources[e.On]) {
 				continue // see requestGenerators
 			}
 			if in.Resources[e.On].OnRequest && e.By <= model.ByNotify && !named[[2]int{n, e.On}] {
@@ -111,7 +111,7 @@ func detachOrders(in entry.Entries, named requests, order []int) []int {
 			continue
 		}
 		isOrder := func(e model.Edge) bool {
-			isOfRecipe := e.By == model.ByBefore && in.Resources[e.On].Footprint.IsRecipe
+			isOfRecipe := e.By == model.ByBefore && in.Resources[e.On].IsTask()
 			return (!r.OnRequest || isOfRecipe) && !e.Refresh && named[[2]int{n, e.On}]
 		}
 		for _, e := range r.Upstream {

@@ -23,7 +23,7 @@ func addRequiredOutputs(in entry.Entries, names *names, named requests, sink *en
 	required := listRequirements(in, names, named)
 	for n := range in.Resources {
 		r := &in.Resources[n]
-		if r.Footprint.Command == nil || len(required[n]) == 0 {
+		if r.InputFiles() == nil || len(required[n]) == 0 {
 			continue
 		}
 		reader := newOutputReader(r)
@@ -56,7 +56,7 @@ func listRequirements(in entry.Entries, names *names, named requests) requiremen
 	for n := range in.Links[model.ByRequire] {
 		links := &in.Links[model.ByRequire][n]
 		r := &in.Resources[links.From]
-		mayRead := r.Footprint.Command != nil || r.Footprint.IsGroup
+		mayRead := r.InputFiles() != nil || r.IsGroup()
 		if links.IsDerived || !mayRead || r.IsDisabled() {
 			continue
 		}
@@ -76,7 +76,7 @@ func isBuildOrGroup(r *model.Resource, isNamed bool) bool {
 	if r.IsDisabled() || r.OnRequest && !isNamed {
 		return false
 	}
-	return r.Footprint.IsGroup || r.Footprint.Command != nil && len(r.Footprint.Command.Outputs.Include) > 0
+	return r.IsGroup() || r.InputFiles() != nil && len(r.InputFiles().Outputs.Include) > 0
 }
 
 // listBuilds returns each build that the resource with index n requires, once.
@@ -86,7 +86,7 @@ func (required requirements) listBuilds(n int, throughGroups bool) (builds []req
 		next := queue[0]
 		switch {
 		case isSeen[next.on]:
-		case !next.Footprint.IsGroup:
+		case !next.IsGroup():
 			builds = append(builds, next)
 		case throughGroups:
 			queue = append(queue, required[next.on]...)
@@ -106,7 +106,7 @@ type outputReader struct {
 }
 
 func newOutputReader(r *model.Resource) *outputReader {
-	reader := &outputReader{Command: r.Footprint.Command, resource: r, isListed: map[fileset.Pattern]bool{}, publishers: map[int]bool{}}
+	reader := &outputReader{Command: r.InputFiles(), resource: r, isListed: map[fileset.Pattern]bool{}, publishers: map[int]bool{}}
 	for _, p := range slices.Concat(reader.Inputs.Include, reader.Inputs.Exclude) {
 		reader.isListed[p] = true
 	}
@@ -118,7 +118,7 @@ func newOutputReader(r *model.Resource) *outputReader {
 
 // add makes the outputs of a build count, except those that `inputs` contains or excludes.
 func (r *outputReader) add(b requirement) {
-	build := b.Footprint.Command
+	build := b.InputFiles()
 	required := fileset.Required{ID: b.ID(), Dir: build.Dir}
 	for n, output := range build.Outputs.Include {
 		if !r.isListed[output] && !r.coversFile(output) && !r.Inputs.Exclude.CoverPattern(output) {
@@ -133,7 +133,7 @@ func (r *outputReader) add(b requirement) {
 
 // refuseUndecided reports an error for the first build for which isDecided does not hold.
 func (r *outputReader) refuseUndecided(builds []requirement, sink *entry.Sink) {
-	at := slices.IndexFunc(builds, func(b requirement) bool { return !r.isDecided(b.Footprint.Command) })
+	at := slices.IndexFunc(builds, func(b requirement) bool { return !r.isDecided(b.InputFiles()) })
 	if at < 0 {
 		return
 	}
@@ -141,14 +141,14 @@ func (r *outputReader) refuseUndecided(builds []requirement, sink *entry.Sink) {
 	var outputs []string // of the items of its loop
 	for _, b := range builds[at:] {
 		if b.Pos == first.Pos {
-			outputs = append(outputs, r.nameOutput(b.Footprint.Command))
+			outputs = append(outputs, r.nameOutput(b.InputFiles()))
 		}
 	}
 	advised := cmp.Or(findCommonPattern(outputs), outputs[0])
 	subject := entry.Subject{ID: r.resource.ID(), Property: "require"}
 	message := fmt.Sprintf("%s generates %s, but inputs does not say whether a change there runs this command again", first.ID(), outputs[0])
 	suggestion := fmt.Sprintf("add %q to inputs if it does, or %q if it does not", advised, "!"+advised)
-	sink.RefuseValue(subject.Problem(first.pos, message, suggestion), r.resource.Values)
+	sink.RefuseValue(subject.Problem(first.pos, message, suggestion), r.resource.Origin.Values)
 }
 
 // nameOutput returns the first output of a build as an item of the reader's `inputs`.

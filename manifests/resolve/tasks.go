@@ -34,11 +34,11 @@ func eachNamed(in entry.Entries, names *names, visit func(links *entry.Reference
 
 // refuseConcurrentPublishers refuses a subscription to a concurrent command, which would never cause a refresh.
 func refuseConcurrentPublishers(in entry.Entries, names *names, sink *entry.Sink) {
-	if !slices.ContainsFunc(in.Resources, func(r model.Resource) bool { return r.Footprint.IsConcurrent }) {
+	if !slices.ContainsFunc(in.Resources, func(r model.Resource) bool { return r.IsConcurrent() }) {
 		return
 	}
 	eachNamed(in, names, func(_ *entry.References, link entry.Link, by model.EdgeKind, first int) {
-		if in.Resources[first].Footprint.IsConcurrent && (by == model.BySubscribe || by == model.ByNotify) {
+		if in.Resources[first].IsConcurrent() && (by == model.BySubscribe || by == model.ByNotify) {
 			subject := entry.Subject{ID: in.IDs[link.From], Property: by.String()}
 			message := in.IDs[first] + " is concurrent, so it never counts as a change, and refreshes nothing"
 			sink.Refuse(subject.Problem(link.Pos, message, "drop concurrent, or the reference"))
@@ -58,7 +58,7 @@ func refuseRequiredSteps(in entry.Entries, names *names, sink *entry.Sink) {
 			subject := entry.Subject{ID: in.IDs[link.From], Property: by.String()}
 			message := in.IDs[to] + " has steps, so only settle task and other steps can name it"
 			suggestion := "list both under steps, or write that group with command: [] and require"
-			if r := &in.Resources[to]; r.Footprint.IsRecipe {
+			if r := &in.Resources[to]; r.IsTask() {
 				message = in.IDs[to] + " is a list of tasks, so only settle task and other lists can name it"
 				suggestion = "write that task as " + r.Name + ": {require: […]}, or list both in another task"
 			}
@@ -67,9 +67,9 @@ func refuseRequiredSteps(in entry.Entries, names *names, sink *entry.Sink) {
 	})
 }
 
-func hasSteps(r model.Resource) bool { return r.Footprint.Steps != nil }
+func hasSteps(r model.Resource) bool { return r.Steps() != nil }
 
-// listSteps fills in the ids of Footprint.Steps, and adds the matches of a pattern to named, so that they are requested. Call it after
+// listSteps fills in the ids of Exec.Steps, and adds the matches of a pattern to named, so that they are requested. Call it after
 // patterns are expanded.
 func listSteps(in entry.Entries, names *names, named requests) {
 	filled := map[int]int{} // the number of steps, by the index of their group
@@ -85,7 +85,7 @@ func listSteps(in entry.Entries, names *names, named requests) {
 			}
 		}
 		if links.IsStep {
-			in.Resources[links.From].Footprint.Steps[filled[links.From]].IDs = ids
+			in.Resources[links.From].Steps()[filled[links.From]].IDs = ids
 			filled[links.From]++
 		}
 	}

@@ -117,7 +117,7 @@ func TestInterruptEndsTheRunningResourceAndStartsNoOther(t *testing.T) {
 			defer cancel(nil)
 			interrupt := errors.New("interrupted by SIGINT")
 			// The interrupt must also end the pause between two attempts, so the test never waits for TrySleep.
-			a := scripted{name: "a", decision: decidesToAct, effect: model.Effect{Began: true}, resource: model.Resource{Tries: 3, TrySleep: time.Hour}}
+			a := scripted{name: "a", decision: decidesToAct, effect: model.Effect{Began: true}, resource: model.Resource{Policy: model.Policy{Tries: 3, TrySleep: time.Hour}}}
 			a.onRun = func(model.Stage) error { cancel(interrupt); return errScripted }
 			if row.inCheck {
 				a.onCheck = func(model.Ask, *model.Decision) error { cancel(interrupt); return nil }
@@ -153,7 +153,7 @@ func TestWatchGetsOutputUnlessTheResourceIsSensitive(t *testing.T) {
 					return nil
 				},
 			}
-			a := scripted{name: "a", decision: decidesToAct, resource: model.Resource{Sensitive: row.isSensitive}, onRun: func(stage model.Stage) error {
+			a := scripted{name: "a", decision: decidesToAct, resource: model.Resource{Policy: model.Policy{Sensitive: row.isSensitive}}, onRun: func(stage model.Stage) error {
 				stage.CommandStarts(model.CommandStart{Output: model.OutputAlways})
 				if stage.Output != nil {
 					stage.Output([]byte("hello"))
@@ -193,7 +193,7 @@ func TestRestartOnTurnsARefreshIntoARestart(t *testing.T) {
 			service := walkScripted(t.Context(), []scripted{
 				{name: "unit", decision: model.Decision{Act: row.changes == "unit"}},
 				{name: "conf", decision: model.Decision{Act: row.changes == "conf"}},
-				{name: "service", subscribe: "unit conf", resource: model.Resource{Restarts: row.restarts}, decision: decidesToAct},
+				{name: "service", subscribe: "unit conf", resource: model.Resource{Edges: model.Edges{Restarts: row.restarts}}, decision: decidesToAct},
 			}, plan, engine.Options{}).spec("service")
 			if stage := service.stages[0]; !stage.Refreshed || stage.Restart != row.want || service.lastAsk.Restart != row.want {
 				t.Errorf("refreshed: %v, restart: %v; want restart: %v", stage.Refreshed, stage.Restart, row.want)

@@ -28,12 +28,12 @@ func (w *walk) noteFailure(n int) {
 		w.hasFailure.Store(true)
 	}
 	r := &w.m.Resources[n]
-	if len(r.Instances) > 0 {
-		addIfMissing(w.failures.inInstance, r.Instances[0], n)
+	if len(r.Origin.Instances) > 0 {
+		addIfMissing(w.failures.inInstance, r.Origin.Instances[0], n)
 	}
 	for _, e := range r.Upstream {
 		addIfMissing(w.failures.byDependency, e.On, n)
-		if r.Footprint.IsCommand {
+		if r.IsCommand() {
 			addIfMissing(w.failures.commands, e.On, n)
 		}
 	}
@@ -52,17 +52,17 @@ func (w *walk) findStoppingFailure(n int) (failed int, isStopped bool) {
 		return 0, false
 	}
 	failed = w.failures.first
-	if len(r.Instances) > 0 { // an instance goes on like a resource of another type, unless a part of it has failed
-		if failed, isStopped = w.failures.inInstance[r.Instances[0]]; !isStopped {
+	if len(r.Origin.Instances) > 0 { // an instance goes on like a resource of another type, unless a part of it has failed
+		if failed, isStopped = w.failures.inInstance[r.Origin.Instances[0]]; !isStopped {
 			return 0, false
 		}
 	}
 	switch {
 	case w.isReload(r):
 		return findByPublisher(r, w.failures.byDependency)
-	case r.Footprint.IsCommand:
+	case r.IsCommand():
 		return failed, true
-	case r.Footprint.Refresh != nil && w.hasRefresh(r): // a service
+	case r.Undo.Refresh != nil && w.hasRefresh(r): // a service
 		return findByPublisher(r, w.failures.commands)
 	}
 	return 0, false
@@ -94,10 +94,10 @@ func (w *walk) servesCleanup(n int) bool {
 // isReload reports whether r runs only for a refresh, and is known to subscribe to no command. A subscriber of a command
 // may be the deployment of a build.
 func (w *walk) isReload(r *model.Resource) bool {
-	if !r.Footprint.IsRefreshOnly || !r.Subscribes() || r.HasUnselectedPublisher {
+	if !r.IsRefreshOnly() || !r.Subscribes() || r.HasUnselectedPublisher {
 		return false
 	}
-	return !slices.ContainsFunc(r.Upstream, func(e model.Edge) bool { return e.Refresh && w.m.Resources[e.On].Footprint.IsCommand })
+	return !slices.ContainsFunc(r.Upstream, func(e model.Edge) bool { return e.Refresh && w.m.Resources[e.On].IsCommand() })
 }
 
 // skipAfterFailure ends resource n, which has work, if it must not start after a failure. It reports whether it did.

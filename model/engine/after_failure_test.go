@@ -10,7 +10,9 @@ import (
 
 // dueCommand returns a command that has work, and is part of these instances.
 func dueCommand(name string, instances ...string) scripted {
-	return scripted{name: name, decision: decidesToAct, resource: model.Resource{Instances: instances, Footprint: model.Footprint{IsCommand: true}}}
+	return scripted{name: name, decision: decidesToAct, resource: model.Resource{
+		Origin: model.Origin{Instances: instances}, Exec: &model.Exec{},
+	}}
 }
 
 func failingCommand(name, require string, instances ...string) scripted {
@@ -21,7 +23,7 @@ func failingCommand(name, require string, instances ...string) scripted {
 
 func refreshOnlyCommand(name, subscribe string) scripted {
 	s := dueCommand(name)
-	s.subscribe, s.resource.Footprint.IsRefreshOnly = subscribe, true
+	s.subscribe, s.resource.Exec.IsRefreshOnly = subscribe, true
 	return s
 }
 
@@ -38,7 +40,7 @@ func TestCommandsAfterAFailure(t *testing.T) {
 	configTest, reload := dueCommand("configtest"), refreshOnlyCommand("reload", "conf")
 	service := scripted{name: "web", decision: decidesToAct}
 	configTest.require = "conf"
-	service.subscribe, service.resource.Footprint.Refresh = "conf", &model.Subject{}
+	service.subscribe, service.resource.Undo.Refresh = "conf", &model.UndoTarget{}
 	idleTest, ignoredTest, idleConf, badDependent := configTest, configTest, conf, scriptedFile("other", "/other")
 	idleTest.decision, idleConf.decision = model.Decision{}, model.Decision{}
 	ignoredTest.resource.IgnoreFailure = true
@@ -112,7 +114,7 @@ func TestPairsAfterAFailure(t *testing.T) {
 	} {
 		s, m := loadSite(t, row.commands)
 		for n := range m.Resources {
-			m.Resources[n].Footprint.IsCommand = true
+			m.Resources[n].Exec = &model.Exec{}
 		}
 		if row.failsFirst != "" {
 			pairRun{fails: row.failsFirst}.apply(t.Context(), s, m, 1)

@@ -29,13 +29,13 @@ func (w *walk) countAssumed(r *model.Resource, refreshedBy []string) (count int)
 func actsOnlyForRefresh(t *Task, d *model.Decision) bool {
 	r := t.Resource
 	switch {
-	case r.Footprint.IsRefreshOnly:
+	case r.IsRefreshOnly():
 		return true
 	case slices.ContainsFunc(d.Causes, func(c model.Cause) bool { return c.Kind != model.CauseRefresh }):
 		return false
-	case !r.Footprint.IsCommand:
+	case !r.IsCommand():
 		return len(d.Causes) > 0
 	}
 	isDue := d.Missing || t.Ask.Unfinished != "" || len(d.Guards) > 0
-	return !isDue && !r.Spec.About().Unconditional && r.Footprint.Command == nil
+	return !isDue && !r.Spec.About().Unconditional && r.InputFiles() == nil
 }

@@ -14,7 +14,9 @@ import (
 // fixed is a resource that costs nothing, so that what is measured is the walk.
 type fixed struct{ act bool }
 
-func (f fixed) About() model.About { return model.About{Command: "/bin/true", Cwd: "/"} }
+func (f fixed) About() model.About {
+	return model.About{Shown: model.Display{Command: "/bin/true", Cwd: "/"}}
+}
 
 func (f fixed) Check(_ context.Context, ask model.Ask) (model.Decision, error) {
 	return model.Decision{Act: f.act || ask.Refresh == model.Yes, Reason: "creates /etc/hostname exists"}, nil
@@ -29,7 +31,7 @@ func wired(n int, spec func(i int) model.Spec, by func(i int) []int) *model.Mani
 	m := &model.Manifest{Parallel: 1, Resources: make([]model.Resource, n), Order: make([]int, n)}
 	for i := range n {
 		r := &m.Resources[i]
-		*r = model.Resource{Ref: model.Ref{Type: "exec", Name: strconv.Itoa(i)}, Tries: 1, Spec: spec(i)}
+		*r = model.Resource{Ref: model.Ref{Type: "exec", Name: strconv.Itoa(i)}, Spec: spec(i), Policy: model.Policy{Tries: 1}}
 		for _, on := range by(i) {
 			r.Upstream = append(r.Upstream, model.Edge{On: on, Refresh: true})
 			m.Resources[on].Subscribers = append(m.Resources[on].Subscribers, r.ID())

@@ -175,7 +175,7 @@ func (w *walk) closeAfterStop(ctx context.Context) {
 // canClose reports whether the closer of p is enabled, fully known, and has not had its turn.
 func (w *walk) canClose(p *pair) bool {
 	r := &w.m.Resources[p.closer]
-	return w.results[p.closer].Status == model.NotReached && r.Off == "" && !lacksFact(r)
+	return w.results[p.closer].Status == model.NotReached && r.Off == nil && !lacksFact(r)
 }
 
 // closeNow runs a closer in the deciding goroutine, when no worker is left.
@@ -265,7 +265,7 @@ func (w *walk) closeEarly(ctx context.Context, t Task, opener model.Stage) model
 	if rest != nil {
 		o = rest(ctx, model.Stage{Started: opener.Started, ProcessTag: model.AttemptTag(opener.ProcessTag, 0)})
 	}
-	if t.Resource.Sensitive || t.Resource.Spec.About().Quiet {
+	if t.Resource.Sensitive || t.Resource.Spec.About().Shown.Quiet {
 		o.Output = ""
 	}
 	return o

@@ -164,14 +164,14 @@ func checkOff(t *testing.T, m *model.Manifest, outcomes []model.Result, ran []st
 	for i := range m.Resources {
 		o := &outcomes[i]
 		for _, e := range m.Resources[i].Upstream {
-			if id := m.Resources[e.On].ID(); m.Resources[e.On].Off != "" && slices.Contains(o.RefreshedBy, id) {
+			if id := m.Resources[e.On].ID(); m.Resources[e.On].Off != nil && slices.Contains(o.RefreshedBy, id) {
 				t.Errorf("%s is refreshed by %s, which is off", o.ID, id)
 			}
 		}
-		if m.Resources[i].Off == "" || o.Status == model.Skipped {
+		if m.Resources[i].Off == nil || o.Status == model.Skipped {
 			continue
 		}
-		if o.Status != model.Stable || o.Reason != m.Resources[i].Off || o.Acted || o.Settles || len(o.Guards) > 0 || slices.Contains(ran, o.ID) {
+		if o.Status != model.Stable || o.Reason != m.Resources[i].OffReason() || o.Acted || o.Settles || len(o.Guards) > 0 || slices.Contains(ran, o.ID) {
 			t.Errorf("%s is off, and %+v", o.ID, o)
 		}
 	}
@@ -219,9 +219,9 @@ func FuzzNoRefreshIsLost(f *testing.F) {
 		for run := range 6 {
 			for i := range m.Resources {
 				m.Resources[i].Spec.(*spec).fails = run < 4 && rng.IntN(4) == 0
-				m.Resources[i].Off = ""
+				m.Resources[i].Off = nil
 				if run < 4 && rng.IntN(5) == 0 { // for a machine that it is for now and then
-					m.Resources[i].Off = "skipped (when): env.NOW"
+					m.Resources[i].Off = &model.Off{Reason: "skipped (when): env.NOW"}
 				}
 			}
 			memory := model.Replay(facts)
@@ -272,7 +272,10 @@ func chain(specs ...*spec) (*model.Manifest, **world) {
 	m := &model.Manifest{}
 	for i, s := range specs {
 		s.w, s.id = &w, fmt.Sprintf("exec#%d", i)
-		r := model.Resource{Ref: model.Ref{Type: "exec", Name: fmt.Sprint(i)}, Tries: 1, Spec: s, OnRefresh: s.cond.OnRefresh}
+		r := model.Resource{
+			Ref: model.Ref{Type: "exec", Name: fmt.Sprint(i)}, Spec: s,
+			Policy: model.Policy{Tries: 1, OnRefresh: s.cond.OnRefresh},
+		}
 		if i > 0 {
 			r.Upstream = []model.Edge{{On: i - 1, Refresh: true}}
 			m.Resources[i-1].Subscribers = []string{s.id}
@@ -520,10 +523,14 @@ func TestOthersRunWhileAResourceOnlyWatches(t *testing.T) {
 			return errors.New("no other resource ran meanwhile")
 		}
 	}
-	about := model.About{Watches: true}
+	about := model.About{Process: model.ProcessTraits{Watches: true}}
 	m := &model.Manifest{Resources: []model.Resource{
-		{Ref: model.Ref{Type: "service", Name: "a"}, Tries: 2, Spec: &watcher{spec{about: about}, watching}},
-		{Ref: model.Ref{Type: "exec", Name: "b"}, Tries: 1, Spec: &watcher{run: func(model.Stage) error { close(second); return nil }}},
+		{Ref: model.Ref{Type: "service", Name: "a"}, Spec: &watcher{spec{about: about}, watching}, Policy: model.Policy{Tries: 2}},
+		{
+			Ref:    model.Ref{Type: "exec", Name: "b"},
+			Spec:   &watcher{run: func(model.Stage) error { close(second); return nil }},
+			Policy: model.Policy{Tries: 1},
+		},
 	}}
 	outcomes, _ := apply(t, m, model.Memory{}, engine.Options{Jobs: 1})
 	if outcomes[0].Status != model.Changed || outcomes[1].Status != model.Changed {
@@ -539,8 +546,12 @@ func TestFailFastStartsNothingWhileAResourceWatches(t *testing.T) {
 		return errors.New("it stopped")
 	}
 	m := &model.Manifest{Resources: []model.Resource{
-		{Ref: model.Ref{Type: "service", Name: "a"}, Tries: 1, Spec: &watcher{spec{about: model.About{Watches: true}}, fails}},
-		{Ref: model.Ref{Type: "exec", Name: "b"}, Tries: 1, Spec: &watcher{run: func(model.Stage) error { return nil }}},
+		{
+			Ref:    model.Ref{Type: "service", Name: "a"},
+			Spec:   &watcher{spec{about: model.About{Process: model.ProcessTraits{Watches: true}}}, fails},
+			Policy: model.Policy{Tries: 1},
+		},
+		{Ref: model.Ref{Type: "exec", Name: "b"}, Spec: &watcher{run: func(model.Stage) error { return nil }}, Policy: model.Policy{Tries: 1}},
 	}}
 	if outcomes, _ := apply(t, m, model.Memory{}, engine.Options{Jobs: 1, FailFast: true}); outcomes[1].Status != model.NotReached {
 		t.Errorf("b is %s", outcomes[1].Status)
@@ -551,7 +562,7 @@ func TestFailFastStartsNothingWhileAResourceWatches(t *testing.T) {
 // ones. Resources that wait for it continue as if it were stable.
 func TestOff(t *testing.T) {
 	m, w := chain(&spec{}, &spec{cond: model.Guards{RefreshOnly: true}}, &spec{cond: model.Guards{RefreshOnly: true}})
-	m.Resources[1].Off = "skipped (when): false"
+	m.Resources[1].Off = &model.Off{Reason: "skipped (when): false"}
 	outcomes, facts := apply(t, m, model.Memory{}, engine.Options{})
 	for i, want := range []model.Status{model.Changed, model.Stable, model.Stable} {
 		if outcomes[i].Status != want {
@@ -563,8 +574,8 @@ func TestOff(t *testing.T) {
 	if after := model.Replay(facts); len(after.Owed) != 1 || after.Owed[0].ID != "exec#1" || outcomes[1].Reason != "skipped (when): false" {
 		t.Errorf("owed while it is off: %+v; it is said to be %q", after.Owed, outcomes[1].Reason)
 	}
-	m.Resources[1].Off = ""
-	m.Resources[0].Off = "skipped (when): false" // and now its publisher is
+	m.Resources[1].Off = nil
+	m.Resources[0].Off = &model.Off{Reason: "skipped (when): false"} // and now its publisher is
 	(*w).ran = nil
 	outcomes, more = apply(t, m, model.Replay(facts), engine.Options{})
 	if after := model.Replay(append(facts, more...)); len(after.Owed) != 0 || !slices.Equal((*w).ran, []string{"exec#1", "exec#2"}) {
@@ -575,7 +586,7 @@ func TestOff(t *testing.T) {
 	}
 
 	m, _ = chain(&spec{fails: true}, &spec{})
-	m.Resources[1].Off = "skipped (when): false"
+	m.Resources[1].Off = &model.Off{Reason: "skipped (when): false"}
 	if outcomes, _ = apply(t, m, model.Memory{}, engine.Options{}); outcomes[1].Status != model.Skipped || outcomes[1].Reason != "exec#0 failed" {
 		t.Errorf("off behind a failure: %v, %q", outcomes[1].Status, outcomes[1].Reason)
 	}
@@ -584,7 +595,7 @@ func TestOff(t *testing.T) {
 // What is read behind a resource that is off may be changed by what goes before it.
 func TestPlanLooksThroughWhatIsOff(t *testing.T) {
 	m, _ := chain(&spec{}, &spec{}, &spec{cond: model.Guards{Creates: []string{"x"}}})
-	m.Resources[1].Off = "skipped (when): false"
+	m.Resources[1].Off = &model.Off{Reason: "skipped (when): false"}
 	if o := preview(t, m, model.Memory{}, engine.Options{})[2]; o.Status != model.MayRun || o.Reason != "creates x is missing; checked again after exec#0" {
 		t.Errorf("%v, %q", o.Status, o.Reason)
 	}
@@ -606,7 +617,7 @@ func TestLeftRunning(t *testing.T) {
 	if o := preview(t, m, memory, opts)[0]; o.Status != model.Failed {
 		t.Errorf("the plan says %v", o.Status)
 	}
-	m, w = chain(&spec{about: model.About{Waits: true}, cond: model.Guards{RefreshOnly: true}})
+	m, w = chain(&spec{about: model.About{Process: model.ProcessTraits{Waits: true}}, cond: model.Guards{RefreshOnly: true}})
 	if o, _ := apply(t, m, memory, opts); o[0].Status != model.Changed || len((*w).ran) != 1 {
 		t.Errorf("a resource that waits by itself: %+v, ran %v", o[0], (*w).ran)
 	}

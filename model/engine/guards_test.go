@@ -63,13 +63,13 @@ func (l *guardLog) guard(text string, onRefresh model.OnRefresh) model.GuardChec
 }
 
 func (l *guardLog) declare(c *guardCase) *model.Resource {
-	r := &model.Resource{Ref: model.Ref{Type: "t", Name: "r"}, Tries: 1, OnRefresh: c.onRefresh}
+	r := &model.Resource{Ref: model.Ref{Type: "t", Name: "r"}, Policy: model.Policy{Tries: 1, OnRefresh: c.onRefresh}}
 	r.Guards, r.Spec = &model.GuardSet{}, &loggedSpec{l, c.isDone}
 	if c.lacksFact {
 		r.Spec = &model.Waiting{Err: errors.New("no fact")}
 	}
 	if c.isService {
-		r.Objects = []model.Claim{{Object: model.Object{Kind: model.ObjectUnit, Name: "r"}, Role: model.RoleOwns}}
+		r.Objects.Claims = []model.Claim{{Object: model.Object{Kind: model.ObjectUnit, Name: "r"}, Relation: model.ClaimOwns}}
 	}
 	if c.own != "" {
 		r.Guards.Own = l.guard(c.own, c.onRefresh)
@@ -195,7 +195,7 @@ func TestAPlanLooksBehindTheOuterGuards(t *testing.T) {
 			log := &guardLog{}
 			r := log.declare(&c)
 			r.Upstream = []model.Edge{{On: 0}}
-			first := model.Resource{Ref: model.Ref{Type: "t", Name: "first"}, Tries: 1}
+			first := model.Resource{Ref: model.Ref{Type: "t", Name: "first"}, Policy: model.Policy{Tries: 1}}
 			first.Spec = &loggedSpec{log: &guardLog{}}
 			plan := &model.Plan{Memory: model.Replay(nil)}
 			plan.Manifest = &model.Manifest{Resources: []model.Resource{first, *r}, Order: []int{0, 1}}

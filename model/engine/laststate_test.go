@@ -60,7 +60,7 @@ func TestHowThingsWereLeftIsRemembered(t *testing.T) {
 		t.Run(row.name, func(t *testing.T) {
 			s := &leaving{effect: row.effect, err: row.err}
 			m := &model.Manifest{Order: []int{0}, Resources: []model.Resource{{
-				Ref: model.Ref{Type: "exec", Name: "0"}, Alias: "former", Tries: 1, Spec: s,
+				Ref: model.Ref{Type: "exec", Name: "0"}, Alias: "former", Spec: s, Policy: model.Policy{Tries: 1},
 			}}}
 			_, facts := apply(t, m, model.Memory{LastStates: row.memory}, engine.Options{Jobs: 1})
 			if s.asked != row.asked || len(facts) != row.facts {
@@ -84,7 +84,9 @@ func TestWhileItActsNoOneKnowsHowThingsAre(t *testing.T) {
 			t.Errorf("remembers %v, and %d facts are durable", now.LastStates, j.durable)
 		}
 	}
-	m := &model.Manifest{Order: []int{0}, Resources: []model.Resource{{Ref: model.Ref{Type: "exec", Name: "0"}, Tries: 1, Spec: s}}}
+	m := &model.Manifest{Order: []int{0}, Resources: []model.Resource{{
+		Ref: model.Ref{Type: "exec", Name: "0"}, Spec: s, Policy: model.Policy{Tries: 1},
+	}}}
 	_, err := engine.Run(t.Context(), &model.Plan{Manifest: m, Memory: memory, Run: "r"}, engine.Options{Act: engine.Apply, Journal: j, Now: clock, RemembersState: true})
 	if err != nil {
 		t.Fatal(err)
@@ -114,7 +116,9 @@ func TestKeptStateIsNotDroppedBeforeTheResourceActs(t *testing.T) {
 				t.Errorf("%s: it acts after %v", row.name, j.facts)
 			}
 		}
-		m := &model.Manifest{Order: []int{0}, Resources: []model.Resource{{Ref: model.Ref{Type: "exec", Name: "0"}, Tries: 1, Spec: s}}}
+		m := &model.Manifest{Order: []int{0}, Resources: []model.Resource{{
+			Ref: model.Ref{Type: "exec", Name: "0"}, Spec: s, Policy: model.Policy{Tries: 1},
+		}}}
 		plan := &model.Plan{Manifest: m, Memory: model.Memory{LastStates: map[string]string{"exec#0": "a"}}, Run: "r"}
 		if _, err := engine.Run(t.Context(), plan, engine.Options{Act: engine.Apply, Journal: j, Now: clock, RemembersState: true}); err != nil {
 			t.Fatal(err)
@@ -127,7 +131,9 @@ func TestKeptStateIsNotDroppedBeforeTheResourceActs(t *testing.T) {
 
 func TestMeasuresAreSummedAndAgainAllowsAnotherAttempt(t *testing.T) {
 	s := &leaving{effect: model.Effect{Again: true, Measures: model.Measures{"tries": 1}}, err: errors.New("no answer")}
-	m := &model.Manifest{Order: []int{0}, Resources: []model.Resource{{Ref: model.Ref{Type: "exec", Name: "0"}, Tries: 3, Spec: s}}}
+	m := &model.Manifest{Order: []int{0}, Resources: []model.Resource{{
+		Ref: model.Ref{Type: "exec", Name: "0"}, Spec: s, Policy: model.Policy{Tries: 3},
+	}}}
 	results, _ := apply(t, m, model.Memory{}, engine.Options{})
 	if results[0].Attempts != 3 || results[0].Measures["tries"] != 3 {
 		t.Errorf("%d attempts, %v", results[0].Attempts, results[0].Measures)
@@ -145,7 +151,8 @@ func TestLastStateNamesTheRunThatLeftIt(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			m := &model.Manifest{Order: []int{0}, Resources: []model.Resource{{
-				Ref: model.Ref{Type: "exec", Name: "0"}, Alias: "former", Tries: 1, Spec: row.spec,
+				Ref: model.Ref{Type: "exec", Name: "0"}, Alias: "former", Spec: row.spec,
+				Policy: model.Policy{Tries: 1},
 			}}}
 			before := []model.Record{{Kind: model.RecordLastState, Run: "earlier", ID: "exec#former", LastState: "a"}}
 			results, records := apply(t, m, model.Replay(before), engine.Options{Jobs: 1})

@@ -17,8 +17,8 @@ func turnsOfOwners(m *model.Manifest, nodes []node) iter.Seq2[int, int] {
 	return func(yield func(n, before int) bool) {
 		last := map[model.Object]int{}
 		for _, n := range m.Order {
-			for i := range m.Resources[n].Objects {
-				c := &m.Resources[n].Objects[i]
+			for i := range m.Resources[n].Objects.Claims {
+				c := &m.Resources[n].Objects.Claims[i]
 				if !c.IsExclusive() || nodes[n].isOutside {
 					continue
 				}
@@ -54,8 +54,8 @@ func turnsOfRemovals(m *model.Manifest) iter.Seq2[int, int] {
 // expect records the planned state of a resource's objects, so that later Check calls in the plan can read it.
 func expect(outcomes *model.Outcomes, r *model.Resource, o *model.Result) {
 	leaves := o.Leaves
-	for i := 0; len(o.Leaves) == 0 && i < len(r.Objects); i++ {
-		if c := &r.Objects[i]; c.Role != model.RoleNeeds {
+	for i := 0; len(o.Leaves) == 0 && i < len(r.Objects.Claims); i++ {
+		if c := &r.Objects.Claims[i]; c.Relation != model.ClaimNeeds {
 			leaves = append(leaves, model.Outcome{Object: c.Object, Unknown: true})
 		}
 	}

@@ -79,15 +79,18 @@ func parseNeedy(words string, t *trail) *model.Manifest {
 	for word := range strings.FieldsSeq(words) {
 		word, publisher, _ := strings.Cut(word, "<")
 		name, needs, _ := strings.Cut(word, "?")
-		r := model.Resource{Ref: model.Ref{Type: "t", Name: name}, Tries: 1, IgnoreFailure: name == "ignored", Spec: &needy{t, name, needs}}
+		r := model.Resource{
+			Ref: model.Ref{Type: "t", Name: name}, Spec: &needy{t, name, needs},
+			Policy: model.Policy{Tries: 1, IgnoreFailure: name == "ignored"},
+		}
 		switch name {
 		case "package", "installed":
-			r.Objects = []model.Claim{{Object: packages.Repository(""), Role: model.RoleNeeds}}
-			r.Footprint.Installs = []string{name}
+			r.Objects.Claims = []model.Claim{{Object: packages.Repository(""), Relation: model.ClaimNeeds}}
+			r.Objects.Installs = []string{name}
 		case "reader":
 			r.Type = "other"
 		case "repository":
-			r.Objects = []model.Claim{{Object: packages.Repository(""), Role: model.RoleProvides}}
+			r.Objects.Claims = []model.Claim{{Object: packages.Repository(""), Relation: model.ClaimProvides}}
 		}
 		m.Resources = append(m.Resources, r)
 		publishers = append(publishers, publisher)
@@ -102,7 +105,7 @@ func parseNeedy(words string, t *trail) *model.Manifest {
 			r.Upstream = append(r.Upstream, model.Edge{On: on, Refresh: true, By: model.BySubscribe})
 			m.Resources[on].Subscribers = append(m.Resources[on].Subscribers, r.ID())
 		}
-		if len(r.Footprint.Installs) > 0 {
+		if len(r.Objects.Installs) > 0 {
 			r.Upstream = append(r.Upstream, model.Edge{On: find("repository"), By: model.ByObject})
 		}
 		for _, e := range r.Upstream {
@@ -194,8 +197,8 @@ func TestAPlanForeseesTheSecondTry(t *testing.T) {
 		"installed service?never repository": model.Failed,
 	} {
 		m := parseNeedy(resources, &trail{})
-		m.Resources[1].Footprint.Definitions = []string{"unit"}
-		m.Resources[2].Footprint.Definitions = []string{"source"} // so it cannot be what makes the unit
+		m.Resources[1].Objects.Definitions = []string{"unit"}
+		m.Resources[2].Objects.Definitions = []string{"source"} // so it cannot be what makes the unit
 		results, err := Run(t.Context(), &model.Plan{Manifest: m}, Options{Act: Preview, Journal: NoJournal{}})
 		if err != nil || results[1].Status != want {
 			t.Errorf("%s: %v (%s), %v", resources, results[1].Status, results[1].Reason, err)

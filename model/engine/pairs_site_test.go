@@ -47,7 +47,7 @@ func (s *site) load(commands string) (*model.Manifest, model.Problems) {
 		for _, path := range b.Texts("onlyif") {
 			c.guards.Commands = append(c.guards.Commands, model.Guard{Property: "onlyif", Command: path})
 		}
-		b.Footprint.CheckAhead = model.AheadAsCommand
+		b.Hooks.CheckAhead = model.AheadAsCommand
 		_, c.removes, _ = strings.Cut(strings.Join(b.Texts("closes"), ""), "#")
 		return c
 	}

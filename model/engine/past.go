@@ -44,21 +44,21 @@ func rankMaker(r, candidate *model.Resource) int {
 	switch {
 	case onlyRuns(candidate):
 		return 0
-	case slices.ContainsFunc(candidate.Footprint.Installs, isNamesake):
+	case slices.ContainsFunc(candidate.Objects.Installs, isNamesake):
 		return rankNamesake
-	case len(candidate.Footprint.Installs) > 0:
+	case len(candidate.Objects.Installs) > 0:
 		return 2
 	}
 	return 1
 }
 
 // onlyRuns reports whether r, like a service, creates nothing and only runs what other resources installed.
-func onlyRuns(r *model.Resource) bool { return len(r.Footprint.Definitions) > 0 }
+func onlyRuns(r *model.Resource) bool { return len(r.Objects.Definitions) > 0 }
 
 // findInstaller returns the id of the last candidate that installs software, or "".
 func findInstaller(candidates []*model.Resource) string {
 	for _, c := range slices.Backward(candidates) {
-		if len(c.Footprint.Installs) > 0 {
+		if len(c.Objects.Installs) > 0 {
 			return c.ID()
 		}
 	}

@@ -24,8 +24,8 @@ func (w *walk) groupPeers() {
 		r := &w.m.Resources[n]
 		place[n] = at
 		waits := slices.ContainsFunc(r.Upstream, func(e model.Edge) bool { return place[e.On] >= start })
-		joins := w.nodes[n].joins && r.Off == ""
-		if len(group) == 0 || waits || r.Off == "" && (!joins || r.Type != group[0].resource.Type) {
+		joins := w.nodes[n].joins && r.Off == nil
+		if len(group) == 0 || waits || r.Off == nil && (!joins || r.Type != group[0].resource.Type) {
 			connect(group)
 			group, start = nil, at
 		}

@@ -53,12 +53,15 @@ func TestPeersFollowEachOtherWithoutEdges(t *testing.T) {
 		m, index := &model.Manifest{}, map[string]int{}
 		for i, word := range strings.Fields(row.resources) {
 			name, on, _ := strings.Cut(word, "<")
-			r := model.Resource{Ref: model.Ref{Type: "t", Name: name}, Tries: 1, Spec: &joiner{joins: name != "n", fails: name == "x"}}
+			r := model.Resource{
+				Ref: model.Ref{Type: "t", Name: name}, Spec: &joiner{joins: name != "n", fails: name == "x"},
+				Policy: model.Policy{Tries: 1},
+			}
 			if on != "" {
 				r.Upstream = []model.Edge{{On: index[on]}}
 			}
 			if name == "o" {
-				r.Off = "when is false"
+				r.Off = &model.Off{Reason: "when is false"}
 			}
 			m.Resources, m.Order, index[name] = append(m.Resources, r), append(m.Order, i), i
 		}

@@ -145,20 +145,20 @@ func (w *scriptedWalk) errorText() string {
 	return w.err.Error()
 }
 
-// claiming returns a resource that has the same relation to each object, such as model.RoleOwns.
-func claiming(role model.Role, objects ...model.Object) (r model.Resource) {
+// claiming returns a resource that has the same relation to each object, such as model.ClaimOwns.
+func claiming(role model.ClaimKind, objects ...model.Object) (r model.Resource) {
 	for _, o := range objects {
-		r.Objects = append(r.Objects, model.Claim{Object: o, Role: role})
+		r.Objects.Claims = append(r.Objects.Claims, model.Claim{Object: o, Relation: role})
 	}
 	return r
 }
 
-func owningPath(path string) model.Resource { return claiming(model.RoleOwns, model.PathObject(path)) }
+func owningPath(path string) model.Resource { return claiming(model.ClaimOwns, model.PathObject(path)) }
 
 // scriptedPackage returns a package that needs a change.
 func scriptedPackage(name string) scripted {
-	r := claiming(model.RoleOwns, model.PackageObject(name))
-	r.Footprint.Installs = []string{name}
+	r := claiming(model.ClaimOwns, model.PackageObject(name))
+	r.Objects.Installs = []string{name}
 	return scripted{name: name, resource: r, decision: decidesToAct}
 }
 
@@ -169,5 +169,5 @@ func scriptedFile(name, path string) scripted {
 
 // serviceResource returns the declaration of a service with this unit file.
 func serviceResource(unit string) model.Resource {
-	return model.Resource{Footprint: model.Footprint{Definitions: []string{unit}}}
+	return model.Resource{Objects: model.Objects{Definitions: []string{unit}}}
 }

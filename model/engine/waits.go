@@ -47,7 +47,7 @@ func reportLacks(t *Task, o *model.Result, programs []model.Object) {
 	}
 	earlier := t.walk.listDue(t.Index, false)
 	awaitsSoftware := slices.ContainsFunc(earlier, func(r *model.Resource) bool {
-		return len(r.Footprint.Installs) > 0 && slices.Contains(t.awaited, r.ID())
+		return len(r.Objects.Installs) > 0 && slices.Contains(t.awaited, r.ID())
 	})
 	for _, program := range programs {
 		advice := ": install it, or declare its package"
@@ -98,7 +98,7 @@ func (w *walk) adviseOrder(n int, missing []model.Object, err error) error {
 	}
 	for _, other := range later {
 		r := &w.m.Resources[other]
-		if other != n && r.Off == "" && slices.ContainsFunc(missing, func(o model.Object) bool { return provides(r, o) }) {
+		if other != n && r.Off == nil && slices.ContainsFunc(missing, func(o model.Object) bool { return provides(r, o) }) {
 			return fmt.Errorf("%w; if %s creates it, add require: %[2]s", err, r.ID())
 		}
 	}
@@ -118,12 +118,12 @@ func findProvider(candidates []*model.Resource, o model.Object) string {
 // provides reports whether r may create the object o, or belongs to the role instance that o names.
 func provides(r *model.Resource, o model.Object) bool {
 	id := o.Kind + "#" + o.Name
-	if r.ID() == id || slices.Contains(r.Instances, id) {
+	if r.ID() == id || slices.Contains(r.Origin.Instances, id) {
 		return true
 	}
-	return slices.ContainsFunc(r.Objects, func(c model.Claim) bool {
+	return slices.ContainsFunc(r.Objects.Claims, func(c model.Claim) bool {
 		switch {
-		case c.Role == model.RoleNeeds, c.Role == model.RoleRemoves:
+		case c.Relation == model.ClaimNeeds, c.Relation == model.ClaimRemoves:
 			return false
 		case o.Kind == model.ObjectProgram:
 			return c.NameProgram() == o.Name || c.Object == model.PathObject(o.Name)
@@ -132,8 +132,8 @@ func provides(r *model.Resource, o model.Object) bool {
 		case c.Kind != model.ObjectPath || o.Kind != model.ObjectPath:
 			return false
 		}
-		isLink := r.Footprint.Leaf && len(r.Footprint.Uses) > 0
-		return (!c.IsExclusive() || isLink) && strings.HasPrefix(o.Name, c.Name+"/") || r.Footprint.Parents && strings.HasPrefix(c.Name, o.Name+"/")
+		isLink := r.IsLeaf() && len(r.Objects.Uses) > 0
+		return (!c.IsExclusive() || isLink) && strings.HasPrefix(o.Name, c.Name+"/") || r.CreatesParents() && strings.HasPrefix(c.Name, o.Name+"/")
 	})
 }
 
@@ -152,5 +152,5 @@ func chooseOpener(r *model.Resource, earlier, required []*model.Resource) string
 
 // isForeseeable reports whether a resource creates only its own objects, unlike a package, a service or a command.
 func isForeseeable(r *model.Resource) bool {
-	return len(r.Footprint.Installs) == 0 && !onlyRuns(r) && slices.ContainsFunc(r.Objects, func(c model.Claim) bool { return c.Role != model.RoleNeeds })
+	return len(r.Objects.Installs) == 0 && !onlyRuns(r) && slices.ContainsFunc(r.Objects.Claims, func(c model.Claim) bool { return c.Relation != model.ClaimNeeds })
 }

@@ -32,13 +32,13 @@ func waitsFor(failures int, objects ...model.Object) error {
 
 func TestPlanAcceptsAMissingObjectThatAnEarlierResourceProvides(t *testing.T) {
 	path, program := model.PathObject, model.Object{Kind: model.ObjectProgram, Name: "psql"}
-	with := func(footprint model.Footprint) model.Resource {
+	with := func(path *model.Path, uses ...string) model.Resource {
 		r := owningPath("/srv/app")
-		r.Footprint = footprint
+		r.Path, r.Objects.Uses = path, uses
 		return r
 	}
 	role := owningPath("/other")
-	role.Instances = []string{"database#shop"}
+	role.Origin.Instances = []string{"database#shop"}
 	for _, row := range []struct {
 		name       string
 		earlier    model.Resource
@@ -47,17 +47,17 @@ func TestPlanAcceptsAMissingObjectThatAnEarlierResourceProvides(t *testing.T) {
 	}{
 		{"its own path", owningPath("/srv/app"), path("/srv/app"), true},
 		{"not another path", owningPath("/srv/app"), path("/srv/web"), false},
-		{"not a path that it removes", claiming(model.RoleRemoves, path("/srv/app")), path("/srv/app"), false},
-		{"an account", claiming(model.RoleProvides, model.GroupObject("app")), model.GroupObject("app"), true},
-		{"not an object of another kind", claiming(model.RoleFills, path("/srv")), model.Object{Kind: "mount", Name: "/srv/app"}, false},
+		{"not a path that it removes", claiming(model.ClaimRemoves, path("/srv/app")), path("/srv/app"), false},
+		{"an account", claiming(model.ClaimProvides, model.GroupObject("app")), model.GroupObject("app"), true},
+		{"not an object of another kind", claiming(model.ClaimFills, path("/srv")), model.Object{Kind: "mount", Name: "/srv/app"}, false},
 		{"the resource itself", owningPath("/other"), model.Object{Kind: "t", Name: "a"}, true},
 		{"its role instance", role, model.Object{Kind: "database", Name: "shop"}, true},
 		{"a program in bin", owningPath("/usr/local/bin/psql"), program, true},
 		{"not a file with the name of the program", owningPath("/etc/psql"), program, false},
-		{"a path in a directory that it fills", claiming(model.RoleFills, path("/srv/app")), path("/srv/app/bin"), true},
+		{"a path in a directory that it fills", claiming(model.ClaimFills, path("/srv/app")), path("/srv/app/bin"), true},
 		{"not a path in an empty directory", owningPath("/srv/app"), path("/srv/app/bin"), false},
-		{"a path behind a symlink", with(model.Footprint{Leaf: true, Uses: []string{"/opt/app"}}), path("/srv/app/bin"), true},
-		{"a parent that it creates", with(model.Footprint{Parents: true}), path("/srv"), true},
+		{"a path behind a symlink", with(&model.Path{IsLeaf: true}, "/opt/app"), path("/srv/app/bin"), true},
+		{"a parent that it creates", with(&model.Path{CreatesParents: true}), path("/srv"), true},
 		{"not a parent that it needs", owningPath("/srv/app"), path("/srv"), false},
 	} {
 		t.Run(row.name, func(t *testing.T) {
@@ -81,7 +81,7 @@ func TestPlanOfAResourceWhoseCheckCannotSucceedYet(t *testing.T) {
 	noKey, unready := waitsFor(1, model.PathObject("/key")), model.UnreadyError{Err: errScripted}
 	both := []model.Object{model.PathObject("/key"), model.PathObject("/cert")}
 	off, absent := key, key
-	off.resource.Off, absent.decision.Action = "when is false", model.ActionRemove
+	off.resource.Off, absent.decision.Action = &model.Off{Reason: "when is false"}, model.ActionRemove
 	for _, row := range []struct {
 		name      string
 		jobs      int

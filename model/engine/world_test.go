@@ -91,7 +91,7 @@ func random(rng *rand.Rand, n int, w **world, failures bool) *model.Manifest {
 	upstream := make([][]int, n)
 	for i := range n {
 		s := &spec{w: w, id: fmt.Sprintf("exec#%d", i)}
-		r := model.Resource{Ref: model.Ref{Type: "exec", Name: fmt.Sprint(i)}, Tries: 1, Spec: s}
+		r := model.Resource{Ref: model.Ref{Type: "exec", Name: fmt.Sprint(i)}, Spec: s, Policy: model.Policy{Tries: 1}}
 		seen := map[int]bool{}
 		for range rng.IntN(4) {
 			if i == 0 {
@@ -116,7 +116,7 @@ func random(rng *rand.Rand, n int, w **world, failures bool) *model.Manifest {
 		shape(rng, s, upstream[i], failures)
 		r.IgnoreFailure = rng.IntN(6) == 0
 		if rng.IntN(7) == 0 {
-			r.Off = "skipped (when): false"
+			r.Off = &model.Off{Reason: "skipped (when): false"}
 		}
 		r.OnRefresh = s.cond.OnRefresh
 		m.Resources = append(m.Resources, r)
@@ -152,7 +152,7 @@ func shape(rng *rand.Rand, s *spec, upstream []int, failures bool) {
 		own = own && cell == s.id
 	}
 	s.about.Independent = own && rng.IntN(2) == 0
-	s.about.Watches = rng.IntN(4) == 0
+	s.about.Process.Watches = rng.IntN(4) == 0
 	s.clears = rng.IntN(4) == 0
 	s.cond.RefreshOnly = rng.IntN(4) == 0
 	if rng.IntN(4) == 0 {

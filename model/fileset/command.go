@@ -1,7 +1,7 @@
 package fileset
 
 // Command is what the loader needs to compare the `inputs` of a command with the outputs of the commands that it requires. The
-// command's Spec and its Footprint share it.
+// command's Spec and its model.Exec share it.
 type Command struct {
 	Dir     string // the absolute working directory
 	Inputs  Set    // Exclude applies to all items

@@ -12,16 +12,16 @@ func Repository(name string) model.Object { return model.Object{Kind: "repositor
 
 // ListAwaited returns the indexes of the repository resources that m.Resources[n] waits for.
 func ListAwaited(m *model.Manifest, n int) (repositories []int) {
-	has := func(n int, role model.Role) bool {
-		return slices.ContainsFunc(m.Resources[n].Objects, func(c model.Claim) bool {
-			return c.Role == role && c.Object == Repository("")
+	has := func(n int, role model.ClaimKind) bool {
+		return slices.ContainsFunc(m.Resources[n].Objects.Claims, func(c model.Claim) bool {
+			return c.Relation == role && c.Object == Repository("")
 		})
 	}
-	if !has(n, model.RoleNeeds) {
+	if !has(n, model.ClaimNeeds) {
 		return nil
 	}
 	for _, e := range m.Resources[n].Upstream {
-		if has(e.On, model.RoleProvides) {
+		if has(e.On, model.ClaimProvides) {
 			repositories = append(repositories, e.On)
 		}
 	}

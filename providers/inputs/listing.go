@@ -49,17 +49,17 @@ type writtenPath struct {
 
 // listWritten returns the paths that a resource may have changed. r is nil for other work.
 func listWritten(r *model.Resource) (paths []writtenPath) {
-	if r == nil || !r.Footprint.IsLoopItem {
+	if r == nil || !r.Origin.IsLoopItem {
 		return []writtenPath{{path: "/", isTree: true}}
 	}
 	add := func(p fileset.Pattern) {
 		_, kind, _, _ := inspect(p.Base) // a missing path counts as a file
 		paths = append(paths, writtenPath{path: p.Base, isTree: p.Rest != "" || kind == isDirectory})
 	}
-	for _, created := range r.Footprint.ListCreates() {
+	for _, created := range r.ListCreates() {
 		add(fileset.Pattern{Base: created})
 	}
-	outputs := r.Footprint.FindItemOutputs()
+	outputs := r.FindItemOutputs()
 	if outputs == nil {
 		return append(paths, writtenPath{path: "/", isTree: true, exceptLoop: r.Pos.String()})
 	}

@@ -43,9 +43,9 @@ func TestWhenALoopListsAPatternAgain(t *testing.T) {
 				return found.ListPaths()
 			}
 			find(loop)
-			r := &model.Resource{Pos: c.writer, Footprint: model.Footprint{IsLoopItem: c.writer != none}}
+			r := &model.Resource{Pos: c.writer, Origin: model.Origin{IsLoopItem: c.writer != none}}
 			if c.output != "" {
-				r.Footprint.Generates = &fileset.Set{Include: []fileset.Pattern{fileset.Parse(dir, c.output)}}
+				r.Exec = &model.Exec{Generates: &fileset.Set{Include: []fileset.Pattern{fileset.Parse(dir, c.output)}}}
 			}
 			resume := m.PauseFor(r)
 			if err := os.Mkdir(filepath.Join(dir, "gen"), 0o700); err != nil {

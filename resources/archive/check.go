@@ -121,7 +121,7 @@ func (a *archive) listSubjects(v *view, ask model.Ask) *model.Reversal {
 // isCertain reports whether the archive is unpacked whatever the files and accounts before it do.
 func (a *archive) isCertain(v *view, ahead *model.Foresight) bool {
 	switch {
-	case ahead == nil || !v.unpack || a.purge || len(a.About().Sources) > 0:
+	case ahead == nil || !v.unpack || a.purge || len(a.About().Files.Sources) > 0:
 		return false
 	case len(a.creates) == 0:
 		return v.last == nil || a.request.Checksum.Hex != "" && !isSum(v.last.unpacked, a.request.Checksum)

@@ -36,10 +36,10 @@ const (
 func (c *command) decodeArguments(b *model.Body) {
 	isWaiting := slices.Contains(b.Unknown, "command") // a later load decides about the words
 	isImplied := c.hasShellText() && shell.UsesArguments(c.argv[len(c.argv)-1])
-	b.Footprint.TakesArguments = declares(b, "arguments") || isImplied || isWaiting
+	b.Exec.TakesArguments = declares(b, "arguments") || isImplied || isWaiting
 	given := c.listGivenArguments()
 	hasWords := b.Has("arguments") || given != nil
-	if len(c.argv) == 0 || isWaiting || !hasWords && (!isImplied || !b.IsRecipe) {
+	if len(c.argv) == 0 || isWaiting || !hasWords && (!isImplied || !b.IsTask) {
 		return
 	}
 	if c.arguments = given; given == nil {
@@ -60,7 +60,7 @@ func (c *command) checkArguments(b *model.Body) {
 	}
 	if message, suggestion := c.findArgumentConflict(b); message != "" {
 		b.Refuse(property, message, suggestion)
-	} else if !b.Footprint.TakesArguments {
+	} else if !b.Exec.TakesArguments {
 		b.Refuse(property, "it takes no words after --", "write "+allArguments+" in its shell text, or give it arguments: []")
 	}
 }

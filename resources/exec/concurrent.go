@@ -18,11 +18,11 @@ The state does not record the command. So it excludes inputs, creates, undo, clo
 
 // decodeConcurrent reads `concurrent`, and refuses the properties that need the state. It needs the decoded undo.
 func (c *command) decodeConcurrent(b *model.Body) {
-	b.Footprint.IsLockFree = b.IsRecipe && !c.needsRecord(b) // manifests.limitLockFree may clear it again
+	b.Exec.IsLockFree = b.IsTask && !c.needsRecord(b) // manifests.limitLockFree may clear it again
 	if !b.Bool("concurrent") {
 		return
 	}
-	c.unchanged, b.Footprint.IsConcurrent = c.returns, true
+	c.unchanged, b.Exec.IsConcurrent = c.returns, true
 	if unchanged, isSet := b.Values["unchanged"]; isSet && !unchanged.Default && !unchanged.Bool {
 		b.Refuse("concurrent", "it implies unchanged: true", "drop unchanged")
 	}
@@ -49,7 +49,7 @@ var lockProperties = []string{"concurrent", "inputs", "creates", "generates", "p
 // needsRecord reports whether a task has a property that needs the state.
 func (c *command) needsRecord(b *model.Body) bool {
 	isDeclared := func(property string) bool { return declares(b, property) }
-	return slices.ContainsFunc(lockProperties, isDeclared) || isDeclared("undo") && !b.Footprint.SkipsUndo
+	return slices.ContainsFunc(lockProperties, isDeclared) || isDeclared("undo") && !b.Exec.SkipsUndo
 }
 
 // withoutTerminal returns a copy of c that runs as if it were not interactive.

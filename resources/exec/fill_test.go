@@ -44,7 +44,7 @@ func TestValuesInCommandsAreFilled(t *testing.T) {
 			if diff := cmp.Diff(tt.argv, r.commands[0].Argv); diff != "" {
 				t.Errorf("it runs\n%s", diff)
 			}
-			if got := spec.About().Command; got != tt.shown {
+			if got := spec.About().Shown.Command; got != tt.shown {
 				t.Errorf("it shows %s, want %s", got, tt.shown)
 			}
 			if got := strings.TrimSuffix(tt.values["command"].Placeholders.Filled, "\n"); got != tt.shown {
@@ -97,7 +97,7 @@ func TestSecretsAreNotPutIntoTheShownCommand(t *testing.T) {
 		"command": filled("echo \"x %\" %\n", value, "plain"), "provider": text("shell"),
 		"unless": {Shape: model.List, Items: []model.Value{filled(`test "%"`, value)}},
 	})
-	if got, want := spec.About().Command, `echo "x ***" 'plain'`; got != want {
+	if got, want := spec.About().Shown.Command, `echo "x ***" 'plain'`; got != want {
 		t.Errorf("it shows %s, want %s", got, want)
 	}
 	d, err := spec.Check(t.Context(), model.Ask{})

@@ -35,7 +35,7 @@ func isGroup(b *model.Body) bool {
 }
 
 func decodeGroup(b *model.Body) model.Spec {
-	b.Footprint.IsGroup = true
+	b.Exec.IsGroup = true
 	members := "require"
 	if hasSteps(b) {
 		members = "steps"

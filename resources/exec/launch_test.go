@@ -115,7 +115,7 @@ func TestBashSyntaxDoesNotStartUnderDash(t *testing.T) {
 
 func TestAStoredCommandRunsAsItWasRecorded(t *testing.T) {
 	const twoCommands = "false; echo on"
-	record := func(script, undo string) model.Subject {
+	record := func(script, undo string) model.UndoTarget {
 		c, _ := declare(t, withProcesses(), shellValues(script, values{"undo": text(undo)})).(*command)
 		return c.subject()
 	}
@@ -123,7 +123,7 @@ func TestAStoredCommandRunsAsItWasRecorded(t *testing.T) {
 	earlier.Detail = strings.Replace(earlier.Detail, `,"LaunchMode":"stop"`, "", 1)
 	for _, tt := range []struct {
 		name    string
-		subject model.Subject
+		subject model.UndoTarget
 		want    string
 	}{
 		{"an undo command goes on", record("true", twoCommands), "on\n"},
@@ -131,7 +131,7 @@ func TestAStoredCommandRunsAsItWasRecorded(t *testing.T) {
 		{"again stops as the command does", record(twoCommands, "again"), "exit 1"},
 		{"a record of 0.11 goes on", earlier, "on\n"},
 	} {
-		if got := runText(t, Reverser(withProcesses()).Return(model.Return{Subject: tt.subject})); got != tt.want {
+		if got := runText(t, Reverser(withProcesses()).Return(model.Return{UndoTarget: tt.subject})); got != tt.want {
 			t.Errorf("%s: got %q, want %q", tt.name, got, tt.want)
 		}
 	}

@@ -46,13 +46,13 @@ func (i *inputs) decodeOutputs(b *model.Body) {
 			b.Refuse("relocatable", "relocatable needs inputs", "add inputs, or leave relocatable out")
 		}
 	}
-	i.isRelocatable, i.selfDirs = isRelocatable(b), b.Footprint.SelfDirs
+	i.isRelocatable, i.selfDirs = isRelocatable(b), b.Origin.SelfDirs
 	i.outputs = i.decodeList(b, "generates")
 	if !i.hasOutputs() {
 		return
 	}
 	set := i.outputs.resolve(i.cwd)
-	b.Footprint.Generates = &set
+	b.Exec.Generates = &set
 	i.refuseGeneratedInputs(b, &set)
 	for n, p := range set.Include {
 		item := fileset.Set{Include: set.Include[n : n+1], Exclude: set.Exclude} // usually enough, and the list may be long
@@ -88,7 +88,7 @@ func (i *inputs) listOutputTexts() []string {
 func isRelocatable(b *model.Body) bool {
 	followsManifest := !b.CCM && b.Text("user") == ""
 	if b.Has("cwd") {
-		followsManifest = !filepath.IsAbs(b.Text("cwd")) || b.Footprint.SelfDirs.Contains(b.Text("cwd"))
+		followsManifest = !filepath.IsAbs(b.Text("cwd")) || b.Origin.SelfDirs.Contains(b.Text("cwd"))
 	}
 	if b.Has("relocatable") {
 		return followsManifest && b.Bool("relocatable")

@@ -148,8 +148,8 @@ func TestReportDescribesADeclaredCommand(t *testing.T) {
 		{"a list is quoted for a shell", "command: [echo, a b]", "echo 'a b'", ""},
 		{"other exit codes than 0 are named", "command: diff a b, returns: [0, 1]", "diff a b", "expected 0, 1"},
 	} {
-		if about := w.load(oneExec(row.properties)).Manifest.Resources[0].Spec.About(); about.Command != row.command || about.Expects != row.expects {
-			t.Errorf("%s: command %q, expects %q", row.name, about.Command, about.Expects)
+		if about := w.load(oneExec(row.properties)).Manifest.Resources[0].Spec.About(); about.Shown.Command != row.command || about.Shown.Expects != row.expects {
+			t.Errorf("%s: command %q, expects %q", row.name, about.Shown.Command, about.Shown.Expects)
 		}
 	}
 }
@@ -174,13 +174,13 @@ func TestRollbackOfARealCommand(t *testing.T) {
 			if row.isDamaged {
 				subject.Detail = strings.Replace(subject.Detail, `"Returns":[0]`, `"Returns":"0"`, 1)
 			}
-			step := resources.NewTable(w.world).Reversers[subject.Reverser].Return(model.Return{Subject: subject})
+			step := resources.NewTable(w.world).Reversers[subject.Reverser].Return(model.Return{UndoTarget: subject})
 			if d, err = step.Check(t.Context(), model.Ask{}); err == nil && d.Act {
 				_, err = step.Run(t.Context(), model.Stage{})
 			}
 			_, statErr := os.Stat(filepath.Join(w.dir, "made"))
-			if err != nil || d.Keep != row.keep || step.About().Command != row.shown || (statErr == nil) != row.isDamaged {
-				t.Errorf("error %v, keep %q, shown as %q, the file: %v", err, d.Keep, step.About().Command, statErr)
+			if err != nil || d.Keep != row.keep || step.About().Shown.Command != row.shown || (statErr == nil) != row.isDamaged {
+				t.Errorf("error %v, keep %q, shown as %q, the file: %v", err, d.Keep, step.About().Shown.Command, statErr)
 			}
 		})
 	}
@@ -188,18 +188,18 @@ func TestRollbackOfARealCommand(t *testing.T) {
 
 func TestUndoFalseKeepsTheChange(t *testing.T) {
 	kept := newWorkdir(t).load(oneExec("undo: false")).Manifest.Resources[0]
-	if d, err := kept.Spec.Check(t.Context(), model.Ask{NeedsReversal: true}); err != nil || d.Reversal.Lasting != "it has undo: false" || !kept.Stays {
+	if d, err := kept.Spec.Check(t.Context(), model.Ask{NeedsReversal: true}); err != nil || d.Reversal.Lasting != "it has undo: false" || !kept.Undo.Stays {
 		t.Errorf("undo: false: %+v, %v", d.Reversal, err)
 	}
 }
 
 func TestUndoAgainRefreshesTheCommandInARollback(t *testing.T) {
 	w := newWorkdir(t)
-	again := w.load(oneExec("undo: again")).Manifest.Resources[0].Footprint.Refresh
+	again := w.load(oneExec("undo: again")).Manifest.Resources[0].Undo.Refresh
 	if again == nil {
 		t.Fatal("undo: again: a rollback refreshes nothing")
 	}
-	step := resources.NewTable(w.world).Reversers[again.Reverser].Return(model.Return{Subject: *again})
+	step := resources.NewTable(w.world).Reversers[again.Reverser].Return(model.Return{UndoTarget: *again})
 	if d, err := step.Check(t.Context(), model.Ask{Refresh: model.Yes, RefreshedBy: []string{"file#conf"}}); err != nil || d.Reason != "refreshed by file#conf" {
 		t.Errorf("undo: again: %+v, %v", d, err)
 	}

@@ -93,7 +93,7 @@ func TestSecretThatIsQuotedForAShellCanStillBeRedacted(t *testing.T) {
 	if form := string(m.Checks[0].Spec.(model.StorableCheck).Form()); !strings.Contains(form, password) {
 		t.Errorf("the stored check lacks the value as it is: %s", form)
 	}
-	if shown := m.Resources[0].Spec.About().Command; shown != "login '***'" {
+	if shown := m.Resources[0].Spec.About().Shown.Command; shown != "login '***'" {
 		t.Errorf("the command is shown as %s", shown)
 	}
 }

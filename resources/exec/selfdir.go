@@ -27,7 +27,7 @@ func (c *command) normalizeSelfDirs(d declared) declared {
 // makeRelativeToCwd rewrites an item of `inputs` or `generates` that begins with ${self.dir} as a relative item, if the command
 // runs in the project. The digests of the files include their names, which must not depend on the checkout.
 func (i *inputs) makeRelativeToCwd(b *model.Body, item string) string {
-	dirs := b.Footprint.SelfDirs
+	dirs := b.Origin.SelfDirs
 	path, isExcluded := strings.CutPrefix(item, "!")
 	if !dirs.Contains(path) {
 		return item

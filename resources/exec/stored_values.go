@@ -7,7 +7,7 @@ import (
 	"github.com/settle-cm/settle/providers/posix"
 )
 
-// MapStoredValues returns a stored rollback command (model.Subject.Detail) in which change has replaced each value
+// MapStoredValues returns a stored rollback command (model.UndoTarget.Detail) in which change has replaced each value
 // that may contain a secret. change gets the values unquoted, and a variable as NAME=VALUE. If a value of the command
 // line changes, the result lacks the quoted forms, and the rollback builds them again.
 func MapStoredValues(detail string, change func(string) string) string {

@@ -71,7 +71,7 @@ func TestAnUndoRunsWithoutTheManifest(t *testing.T) {
 			"command": text("make it"), "undo": row.undo, "cwd": text(dir), "environment": pairs("A", "b=c"), "stdin": text("input"), "unless": text("false"),
 		}).Subjects[0]
 		r := &runner{ends: exits(0)}
-		step := Reverser(options(r)).Return(model.Return{Subject: subject})
+		step := Reverser(options(r)).Return(model.Return{UndoTarget: subject})
 		d, err := step.Check(t.Context(), row.ask)
 		if err != nil || d.Act != (row.argv != nil) {
 			t.Fatalf("%v: Check = %+v, %v", row.argv, d, err)
@@ -90,7 +90,7 @@ func TestAnUndoRunsWithoutTheManifest(t *testing.T) {
 
 func TestAnUndoStaysWithoutItsDirectory(t *testing.T) {
 	subject := reverse(t, map[string]model.Value{"undo": text("rm -r build"), "cwd": text("gone")}).Subjects[0]
-	d, err := Reverser(options(&runner{})).Return(model.Return{Subject: subject}).Check(t.Context(), model.Ask{})
+	d, err := Reverser(options(&runner{})).Return(model.Return{UndoTarget: subject}).Check(t.Context(), model.Ask{})
 	if err != nil || d.Act || d.Keep == "" {
 		t.Errorf("Check = %+v, %v", d, err)
 	}

@@ -137,7 +137,7 @@ func TestPathsThatPruningKeepsForACommand(t *testing.T) {
 	} {
 		t.Run(row.name, func(t *testing.T) {
 			w := newWorkdir(t)
-			uses := w.load(oneExec(row.properties)).Manifest.Resources[0].Footprint.Uses
+			uses := w.load(oneExec(row.properties)).Manifest.Resources[0].Objects.Uses
 			if want := strings.Fields(strings.ReplaceAll(row.want, "DIR", w.dir)); !slices.Equal(uses, want) {
 				t.Errorf("uses %q, want %q", uses, want)
 			}

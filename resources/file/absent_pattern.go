@@ -10,7 +10,7 @@ import (
 // refuseAbsentPattern refuses * in the path of an absent file, which would remove nothing and succeed. property is "" if the name
 // is the path. A * in an inserted value is part of a name, and in a task with Jinja it cannot be told from the written text.
 func refuseAbsentPattern(b *model.Body, property string) {
-	if b.Text("ensure") != "absent" || b.IsTask {
+	if b.Text("ensure") != "absent" || b.FromPlaybook {
 		return
 	}
 	v, shown := b.Named, b.Name

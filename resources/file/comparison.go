@@ -92,7 +92,7 @@ func (f *file) compare(ctx context.Context, p desired) (*comparison, error) {
 	if c.differs() && !p.mustExist && !isShared {
 		c.rival = f.findRival(c)
 	}
-	if c.rival != nil && c.rival.base.IsTask && f.base.IsTask { // each acts at its place
+	if c.rival != nil && c.rival.base.FromPlaybook && f.base.FromPlaybook { // each acts at its place
 		c.rival = nil
 	}
 	if c.rival != nil && f.recurse && p.path != f.path {

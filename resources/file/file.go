@@ -182,7 +182,12 @@ func (f *file) About() model.About {
 	case f.source != "":
 		sources = []string{f.source}
 	}
-	return model.About{Independent: f.isIndependent(), Inputs: append(f.validator.Inputs(), sources...), Sources: sources, Decrypted: f.decrypted}
+	return model.About{
+		Independent: f.isIndependent(),
+		Files: model.InputFiles{
+			Inputs: append(f.validator.Inputs(), sources...), Sources: sources, Decrypted: f.decrypted,
+		},
+	}
 }
 
 // isIndependent reports whether a plan can foresee the resource, and what it does to others. A

@@ -57,7 +57,7 @@ func (f *file) withPurge(b *model.Body, spec model.Spec) model.Spec {
 	default:
 		b.Owns("purge", model.PathObject(f.path), model.PartEntries)
 		p := &purger{Spec: spec, dir: f}
-		b.Footprint.Purge = &purge{of: p}
+		b.Path.Purge = &purge{of: p}
 		return p
 	}
 	return spec

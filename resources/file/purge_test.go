@@ -26,9 +26,9 @@ func (p *playground) checkPurge(yaml string, ask model.Ask, between func()) (mod
 	if between != nil {
 		between()
 	}
-	d, err := r.Footprint.Purge.Check(p.t.Context(), ask)
+	d, err := r.Purge().Check(p.t.Context(), ask)
 	d.Warnings, d.Notes = append(first.Warnings, d.Warnings...), append(first.Notes, d.Notes...)
-	return r.Footprint.Purge, d, err
+	return r.Purge(), d, err
 }
 
 const purgedDirectory = "d: ensure: directory, purge: true"

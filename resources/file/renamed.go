@@ -81,7 +81,7 @@ func KeepSecretMarks(whole *model.Manifest, memory *model.Memory, dropped []mode
 	if len(dropped) == 0 {
 		return nil
 	}
-	hasDisabled := slices.ContainsFunc(whole.Resources, func(r model.Resource) bool { return r.Type == "file" && r.Off != "" })
+	hasDisabled := slices.ContainsFunc(whole.Resources, func(r model.Resource) bool { return r.Type == "file" && r.Off != nil })
 	isLeftBehind := map[string]bool{}
 	for _, c := range memory.Creations {
 		isLeftBehind[c.ID] = true
@@ -110,7 +110,7 @@ type ownersBySum map[string][]*model.Resource
 func mapOwners(whole *model.Manifest, key []byte) ownersBySum {
 	owners := ownersBySum{}
 	for i := range whole.Resources {
-		if r := &whole.Resources[i]; r.Off == "" {
+		if r := &whole.Resources[i]; r.Off == nil {
 			for _, sum := range sumAncestry(findOwnedPath(r), key) {
 				owners[sum] = append(owners[sum], r)
 			}
@@ -121,7 +121,7 @@ func mapOwners(whole *model.Manifest, key []byte) ownersBySum {
 
 // findOwnedPath returns the path that a `file` resource manages or removes, or "" for any other resource.
 func findOwnedPath(r *model.Resource) string {
-	for _, c := range r.Objects {
+	for _, c := range r.Objects.Claims {
 		if r.Type == "file" && c.IsExclusive() && c.Kind == model.ObjectPath {
 			return c.Name
 		}

@@ -34,7 +34,7 @@ func (m *machine) decode(b *model.Body) model.Spec {
 	}
 	r.source = decodeSource(b, m.Download.Check)
 	b.Needs(packages.Repository(""))
-	b.Footprint.After = indexDirectories
+	b.Prune.After = indexDirectories
 	r.decodeUpdate(b)
 	r.decodeTargets(b)
 	r.decodeEnsure(b)
@@ -226,14 +226,14 @@ func (r *resource) declare(b *model.Body) {
 	if r.source != nil {
 		r.claimed = cmp.Or(b.Text("package"), b.Name)
 		b.Provides(model.PackageObject(r.claimed))
-		b.Footprint.Installs = append(b.Footprint.Installs, r.claimed)
+		b.Objects.Installs = append(b.Objects.Installs, r.claimed)
 		r.pin(target{name: r.claimed})
 	}
 	for _, t := range r.targets {
 		mine := &declaration{b.Ref, b.Pos, cmp.Or(t.version, r.ensure), r.hold}
 		other, found := r.machine.declared.LoadOrStore(t.name, mine)
 		b.Provides(model.PackageObject(t.name)) // not Owns: several resources may declare the same
-		b.Footprint.Installs = append(b.Footprint.Installs, t.name)
+		b.Objects.Installs = append(b.Objects.Installs, t.name)
 		r.pin(t)
 		r.machine.noteName(t.name)
 		if !found {

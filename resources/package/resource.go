@@ -131,11 +131,11 @@ type resource struct {
 // About says that Run waits for every package manager that runs, and that an interrupted one
 // finishes its package. The journal records it also without edges: see listOverlapping.
 func (r *resource) About() model.About {
-	about := model.About{Waits: true, Journaled: true, MinGrace: packages.MinGrace}
+	about := model.About{Journaled: true, Process: model.ProcessTraits{Waits: true, MinGrace: packages.MinGrace}}
 	// A timeout is meant for the resource's own packages.
 	about.Joins = r.timeout == 0 && !r.needsBinding() && !r.isLeftover && !r.hasGroup()
 	if path := r.sourcePath(); path != "" {
-		about.Inputs, about.Sources = []string{path}, []string{path}
+		about.Files.Inputs, about.Files.Sources = []string{path}, []string{path}
 	}
 	return about
 }

@@ -12,7 +12,7 @@ import (
 	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
-// ReverserName identifies this package's Reverser in a model.Subject.
+// ReverserName identifies this package's Reverser in a model.UndoTarget.
 const ReverserName = "package"
 
 // The aspects of a package that undo tracks, besides model.Whole (whether it is installed).
@@ -25,7 +25,7 @@ const (
 // addSubject adds the given parts of a package to the decision's undo targets.
 func (c *checking) addSubject(name string, parts ...string) {
 	for _, part := range parts {
-		s := model.Subject{Object: model.PackageObject(name), Part: part, Reverser: ReverserName, Detail: c.r.origin(c.m), IsGate: kit.CanCloseLogin(name)}
+		s := model.UndoTarget{Object: model.PackageObject(name), Part: part, Reverser: ReverserName, Detail: c.r.origin(c.m), IsGate: kit.CanCloseLogin(name)}
 		if !slices.Contains(c.d.Reversal.Subjects, s) {
 			c.d.Reversal.Subjects = append(c.d.Reversal.Subjects, s)
 		}
@@ -143,32 +143,32 @@ func Reverser(opts Options) model.Reverser {
 
 // describe takes a snapshot of one part of a package. The Sum of an installed package omits the version, so that a rollback
 // still removes the package after an upgrade.
-func (m *machine) describe(ctx context.Context, s model.Subject, _ string) (model.Description, error) {
+func (m *machine) describe(ctx context.Context, s model.UndoTarget, _ string) (model.Snapshot, error) {
 	m.noteName(s.Name)
 	provider, _ := parseOrigin(s.Detail)
 	db, ok := m.databases[provider]
 	if !ok {
-		return model.Description{}, errNoManager
+		return model.Snapshot{}, errNoManager
 	}
 	table, err := db.read(ctx, unknown)
 	if err != nil {
-		return model.Description{}, err
+		return model.Snapshot{}, err
 	}
 	p := best(db.manager, find(db.manager, table, s.Name), "")
 	version := presentVersion(p)
 	switch {
 	case s.Part == partVersion:
-		return model.Description{State: []byte(version), Sum: "version " + version}, nil
+		return model.Snapshot{State: []byte(version), Sum: "version " + version}, nil
 	case s.Part == partHold && p.Held:
-		return model.Description{State: []byte("held")}, nil
+		return model.Snapshot{State: []byte("held")}, nil
 	case s.Part == partHold:
-		return model.Description{State: []byte("not held")}, nil
+		return model.Snapshot{State: []byte("not held")}, nil
 	case s.Part == partMark:
-		return model.Description{State: []byte(db.readMark(ctx, table, p))}, nil
+		return model.Snapshot{State: []byte(db.readMark(ctx, table, p))}, nil
 	case version == "":
-		return model.Description{IsAbsent: true, Sum: "absent"}, nil
+		return model.Snapshot{IsAbsent: true, Sum: "absent"}, nil
 	}
-	return model.Description{State: []byte(version), Sum: "installed"}, nil
+	return model.Snapshot{State: []byte(version), Sum: "installed"}, nil
 }
 
 // readMark returns "auto", "manual", or "" if the mark is unknown. Errors are ignored, because a mark is not worth failing
@@ -199,15 +199,15 @@ func (m *machine) restore(back model.Return) model.Spec {
 	}
 	r.provider, r.repositories = parseOrigin(back.Detail)
 	if back.Part == model.Whole {
-		return reinstall{r, back.Subject, string(back.Former.State)}
+		return reinstall{r, back.UndoTarget, string(back.Former.State)}
 	}
-	return marking{r, back.Subject, string(back.Former.State)}
+	return marking{r, back.UndoTarget, string(back.Former.State)}
 }
 
 // reinstall is the rollback step that installs a removed package again.
 type reinstall struct {
 	*resource
-	subject model.Subject
+	subject model.UndoTarget
 	version string
 }
 
@@ -239,7 +239,7 @@ func (s reinstall) Run(ctx context.Context, stage model.Stage) (model.Effect, er
 	return effect, err
 }
 
-func (s reinstall) noteVersion(now model.Description) []string {
+func (s reinstall) noteVersion(now model.Snapshot) []string {
 	if len(now.State) == 0 || string(now.State) == s.version {
 		return nil
 	}
@@ -250,7 +250,7 @@ func (s reinstall) noteVersion(now model.Description) []string {
 // only reports the change.
 type marking struct {
 	*resource
-	subject model.Subject
+	subject model.UndoTarget
 	former  string
 }
 

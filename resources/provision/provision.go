@@ -33,14 +33,14 @@ func Type(opts Options) model.Type {
 // The journal records the start and the end of every provision that acts, even one without subscribers.
 func (s *server) About() model.About {
 	about := model.About{
-		Command: s.text, Creates: s.creates, MayChange: true, Journaled: true, KeepsState: true,
-		Surroundings: s.surroundings, Environ: s.env,
+		Creates: s.creates, MayChange: true, Journaled: true, KeepsState: true,
+		Shown: model.Display{Command: s.text, Surroundings: s.surroundings, Environ: s.env},
 	}
 	if s.runsHelperHere() {
-		about.Cwd, about.Inputs = s.base.Dir, s.base.FilesOf(s.helper)
+		about.Shown.Cwd, about.Files.Inputs = s.base.Dir, s.base.FilesOf(s.helper)
 	}
 	if s.place == onOwnController && s.w.StateDir != "" { // binds a saved plan, which needs the state
-		about.Sources = s.listHelperFiles()
+		about.Files.Sources = s.listHelperFiles()
 	}
 	return about
 }

@@ -83,7 +83,7 @@ func (m Manager) addFaults(ctx context.Context, services []questioned, faults ma
 		u := list[i]
 		if why := s.explainFault(ctx, m, u); why != nil {
 			s.blamePart(why)
-			faults[s.id] = fmt.Errorf("%s: %w; see %s", u.Name, why, s.About().Command)
+			faults[s.id] = fmt.Errorf("%s: %w; see %s", u.Name, why, s.About().Shown.Command)
 		}
 		if s.mustBeEnabled && (u.File == "disabled" || u.File == "masked") {
 			faults[DisabledPrefix+s.id] = fmt.Errorf("%s is %s, and will not start at boot; see settle plan", u.Name, u.File)

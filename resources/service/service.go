@@ -35,9 +35,9 @@ func Type(opts Options) model.Type {
 		Example:    example,
 		Properties: properties,
 		Decode: func(b *model.Body) model.Spec {
-			s := &service{machine: shared, declaration: decode(b), ref: b.Ref, isTask: b.IsTask}
+			s := &service{machine: shared, declaration: decode(b), ref: b.Ref, isTask: b.FromPlaybook}
 			shared.declare(s, b)
-			b.Footprint.CheckAhead = model.AheadReadsState
+			b.Hooks.CheckAhead = model.AheadReadsState
 			return s
 		},
 		Remove:    shared.remove,
@@ -76,29 +76,32 @@ func (m *machine) declare(s *service, b *model.Body) {
 	}
 	property, _ := unitProperty(b)
 	b.Owns(property, model.UnitObject(s.unit), model.Whole)
-	b.Footprint.Definitions = []string{s.unit}
+	b.Objects.Definitions = []string{s.unit}
 	if template, _, isInstance := strings.Cut(s.unit, "@"); isInstance {
-		b.Footprint.Definitions = append(b.Footprint.Definitions, template+"@"+path.Ext(s.unit))
+		b.Objects.Definitions = append(b.Objects.Definitions, template+"@"+path.Ext(s.unit))
 	}
 	m.declared.LoadOrStore(s.unit, s)
 	m.query.add(&s.declaration)
 	s.readFiles(b)
 	m.SSHD.prepare(b, s.unit)
-	b.Footprint.Switches = s.listSwitches()
+	b.Undo.Switches = s.listSwitches()
 	if s.ensure != "stopped" {
-		b.Footprint.Refresh = new(s.subject(model.PartRefresh, detail{}))
+		b.Undo.Refresh = new(s.subject(model.PartRefresh, detail{}))
 	}
 }
 
 // About describes the resource without asking the service manager. The command is what a
 // person runs to look at the unit, or at the part by which it has failed.
 func (s *service) About() model.About {
-	about := model.About{Command: "systemctl status " + s.unit, Waits: true, Watches: s.steady > 0 && s.ensure != "stopped"}
+	about := model.About{
+		Shown:   model.Display{Command: "systemctl status " + s.unit},
+		Process: model.ProcessTraits{Waits: true, Watches: s.steady > 0 && s.ensure != "stopped"},
+	}
 	if m, d, err := s.manager(); err == nil && m.Name == "openrc" {
-		about.Command = "rc-service " + d.unit + " status"
+		about.Shown.Command = "rc-service " + d.unit + " status"
 	}
 	if failed := s.blamed.Load(); failed != nil {
-		about.Command = "systemctl status " + failed.part.ID
+		about.Shown.Command = "systemctl status " + failed.part.ID
 	}
 	return about
 }

@@ -22,7 +22,7 @@ var partsOf = map[string]string{
 	"start": partStarted, "stop": partStarted, "restart": model.PartRefresh, "reload": model.PartRefresh,
 }
 
-// detail is the model.Subject.Detail of a unit's undo target. It is empty for a unit recorded by a package resource.
+// detail is the model.UndoTarget.Detail of a unit's undo target. It is empty for a unit recorded by a package resource.
 type detail struct {
 	Provider  string          `json:"provider,omitempty"`
 	Refresh   string          `json:"refresh,omitempty"`
@@ -37,16 +37,16 @@ type detail struct {
 	IsWatched bool `json:"watched,omitempty"`
 }
 
-func (d *declaration) subject(part string, seen detail) model.Subject {
+func (d *declaration) subject(part string, seen detail) model.UndoTarget {
 	s := kit.UnitSubject(d.unit, part)
 	text, _ := json.Marshal(detail{d.provider, d.refresh, d.onRefresh, d.steady, d.timeout, seen.WasOn, seen.IsWatched}) // cannot fail for this type
 	s.Detail = string(text)
 	return s
 }
 
-// listSwitches returns the value of model.Footprint.Switches.
-func (d *declaration) listSwitches() []model.Subject {
-	return []model.Subject{d.subject(partStarted, detail{IsWatched: true}), d.subject(partEnabled, detail{IsWatched: true})}
+// listSwitches returns the value of model.Rollback.Switches.
+func (d *declaration) listSwitches() []model.UndoTarget {
+	return []model.UndoTarget{d.subject(partStarted, detail{IsWatched: true}), d.subject(partEnabled, detail{IsWatched: true})}
 }
 
 // reversal returns the undo targets for applying w to a unit in state u. If the steps are not known yet, it returns a
@@ -86,7 +86,7 @@ func Reverser(opts Options) model.Reverser {
 
 // read rebuilds a service with no desired state from an undo target. The service gets its own query cache, so it reloads
 // the restored unit files before it makes changes.
-func (opts Options) read(subject model.Subject) (s *service, d detail, err error) {
+func (opts Options) read(subject model.UndoTarget) (s *service, d detail, err error) {
 	if err = json.Unmarshal([]byte(cmp.Or(subject.Detail, "{}")), &d); err != nil {
 		err = fmt.Errorf("read the record of %s: %w", subject.Name, err)
 	}
@@ -99,18 +99,18 @@ func (opts Options) read(subject model.Subject) (s *service, d detail, err error
 	}, d, err
 }
 
-func (opts Options) describe(ctx context.Context, subject model.Subject, _ string) (model.Description, error) {
+func (opts Options) describe(ctx context.Context, subject model.UndoTarget, _ string) (model.Snapshot, error) {
 	s, seen, err := opts.read(subject)
 	if err != nil || seen.WasOn != nil {
-		return model.Description{IsAbsent: !isTrue(seen.WasOn)}, err
+		return model.Snapshot{IsAbsent: !isTrue(seen.WasOn)}, err
 	}
 	m, d, unmanaged := s.manager()
 	if unmanaged != nil {
-		return model.Description{IsAbsent: true}, nil //nolint:nilerr // then the unit does not run either
+		return model.Snapshot{IsAbsent: true}, nil //nolint:nilerr // then the unit does not run either
 	}
 	list, err := m.Show(ctx, showTimeout, d.unit)
 	if err != nil {
-		return model.Description{IsAbsent: true}, err
+		return model.Snapshot{IsAbsent: true}, err
 	}
 	isOn := isStarted(list[0])
 	if subject.Part == partEnabled {
@@ -118,9 +118,9 @@ func (opts Options) describe(ctx context.Context, subject model.Subject, _ strin
 		isOn = isEnabled(list[0], s.readLinks(m, list[0], ""))
 	}
 	if !seen.IsWatched {
-		return model.Description{IsAbsent: !isOn}, nil
+		return model.Snapshot{IsAbsent: !isOn}, nil
 	}
-	return model.Description{IsAbsent: !isOn, Sum: strconv.FormatBool(isOn)}, nil
+	return model.Snapshot{IsAbsent: !isOn, Sum: strconv.FormatBool(isOn)}, nil
 }
 
 // undoStep rolls back one aspect of a unit, by applying a service that declares only that aspect.
@@ -132,7 +132,7 @@ type undoStep struct {
 }
 
 func (opts Options) restore(r model.Return) model.Spec {
-	s, _, err := opts.read(r.Subject)
+	s, _, err := opts.read(r.UndoTarget)
 	isOn := !r.Former.IsAbsent
 	switch {
 	case r.Part == partMasked:

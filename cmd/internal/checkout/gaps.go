@@ -107,16 +107,16 @@ func (p inputPattern) isGenerated() bool {
 func listMadePaths(m *model.Manifest) (paths []string) {
 	for n := range m.Resources {
 		r := &m.Resources[n]
-		if r.Footprint.Creates != nil {
-			for _, path := range r.Footprint.Creates.List() {
+		if r.Creates() != nil {
+			for _, path := range r.Creates().List() {
 				if filepath.Base(path) == ".git" { // as for git clone
 					path = filepath.Dir(path)
 				}
 				paths = append(paths, path)
 			}
 		}
-		for _, claim := range r.Objects {
-			if claim.Kind == model.ObjectPath && claim.Role == model.RoleOwns && !r.Footprint.Directory {
+		for _, claim := range r.Objects.Claims {
+			if claim.Kind == model.ObjectPath && claim.Relation == model.ClaimOwns && !r.IsDirectory() {
 				paths = append(paths, claim.Name)
 			}
 		}

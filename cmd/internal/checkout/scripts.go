@@ -14,7 +14,7 @@ import (
 // ListScripts returns the files of the project that the command r may start, without those that `inputs` lists or excludes.
 // They are relative to the directory of m.
 func ListScripts(m *model.Manifest, r *model.Resource) []string {
-	return nameScripts(m, r.Footprint.ListScripts)
+	return nameScripts(m, r.Hooks.ListScripts)
 }
 
 // ListCheckScripts is ListScripts for a health check.

@@ -24,7 +24,7 @@ func TestWhenTheSumOfAScriptChanges(t *testing.T) {
 			t.Parallel()
 			top := t.TempDir()
 			list := func() []string { return []string{filepath.Join(top, c.script)} }
-			m := &model.Manifest{Dir: top, Resources: []model.Resource{{Footprint: model.Footprint{ListScripts: list}}}}
+			m := &model.Manifest{Dir: top, Resources: []model.Resource{{Hooks: model.Hooks{ListScripts: list}}}}
 			sumAfter := func(script string) string {
 				cmd := exec.Command("sh", "-ec", script)
 				cmd.Dir = top

@@ -33,7 +33,7 @@ func warnOfExposed(m *model.Manifest, read []string, redact func(string) string)
 		if r.IsDisabled() {
 			continue
 		}
-		for _, input := range r.Spec.About().Inputs {
+		for _, input := range r.Spec.About().Files.Inputs {
 			if seen[input] {
 				continue
 			}

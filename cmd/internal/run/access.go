@@ -119,13 +119,13 @@ func (r *run) listUnknownAdmins(ctx context.Context, list *model.Access) (proble
 }
 
 func mayCreateUser(r *model.Resource, name string) bool {
-	if _, waits := r.Spec.(*model.Waiting); waits && len(r.Objects) == 0 { // its name depends on an unread fact
+	if _, waits := r.Spec.(*model.Waiting); waits && len(r.Objects.Claims) == 0 { // its name depends on an unread fact
 		return true
 	}
 	creates := func(c model.Claim) bool {
-		return c.Object == model.UserObject(name) && (c.Role == model.RoleOwns || c.Role == model.RoleProvides)
+		return c.Object == model.UserObject(name) && (c.Relation == model.ClaimOwns || c.Relation == model.ClaimProvides)
 	}
-	return r.Off == "" && slices.ContainsFunc(r.Objects, creates)
+	return r.Off == nil && slices.ContainsFunc(r.Objects.Claims, creates)
 }
 
 // findUntestedAddressChange returns an error if all addresses in `access.from` are replaced in a run without an ssh connection. The

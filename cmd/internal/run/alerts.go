@@ -49,7 +49,7 @@ func (r *run) findUnapplied() map[string]bool {
 	isUnapplied := map[string]bool{}
 	for i := range r.l.Whole.Resources {
 		declared := &r.l.Whole.Resources[i]
-		isUnapplied[declared.ID()] = declared.Off == ""
+		isUnapplied[declared.ID()] = declared.Off == nil
 	}
 	for i := range r.results {
 		if o := &r.results[i]; o.Status == model.Stable || o.Status == model.Changed {

@@ -105,8 +105,8 @@ func TestAUsualFactSavesTheSecondLoad(t *testing.T) {
 			l, isLoadedOnce := c.prepare(t, t.TempDir())
 			got := ""
 			for _, r := range l.Whole.Resources {
-				if len(r.Instances) > 0 && len(r.Objects) > 0 && strings.Contains(r.Objects[0].Name, "config-") {
-					got = filepath.Base(r.Objects[0].Name)
+				if len(r.Origin.Instances) > 0 && len(r.Objects.Claims) > 0 && strings.Contains(r.Objects.Claims[0].Name, "config-") {
+					got = filepath.Base(r.Objects.Claims[0].Name)
 				}
 			}
 			if got != c.want || isLoadedOnce != c.isLoadedOnce {

@@ -16,7 +16,7 @@ import (
 // listNamedClosers returns the ids of the enabled closers that --only names. They run even if the state has no open pair.
 func listNamedClosers(m *model.Manifest, s model.Selection) (ids []string) {
 	for n := range m.Resources {
-		if r := &m.Resources[n]; r.IsCloser() && r.Off == "" && project.IsNamed(r, s.Only) {
+		if r := &m.Resources[n]; r.IsCloser() && r.Off == nil && project.IsNamed(r, s.Only) {
 			ids = append(ids, r.ID())
 		}
 	}
@@ -68,7 +68,7 @@ func leavesPairOpen(m *model.Manifest, results []model.Result) bool {
 		switch r := &m.Resources[n]; {
 		case r.IsOpener():
 			hasOpened[r.Pair] = results[n].Acted
-		case r.IsCloser() && hasOpened[r.Pair] && r.Off == "" && results[n].Status == model.NotReached:
+		case r.IsCloser() && hasOpened[r.Pair] && r.Off == nil && results[n].Status == model.NotReached:
 			return true
 		}
 	}
@@ -86,7 +86,7 @@ func (r *run) noteCleanups() {
 		if !closer.IsCloser() || !slices.ContainsFunc(memory.OwedTo(closer), func(o model.OwedRefresh) bool { return o.IsCleanup }) {
 			continue
 		}
-		note := newCleanupNote(closer.ID(), closer.Pair.Opener, closer.Off != "")
+		note := newCleanupNote(closer.ID(), closer.Pair.Opener, closer.Off != nil)
 		note.Pos = closer.Pos
 		r.l.Report.Warnings = append(r.l.Report.Warnings, note)
 	}

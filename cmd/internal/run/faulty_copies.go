@@ -34,6 +34,6 @@ func (r *run) reportFaultyCopies() {
 // selectsInstance reports whether the run has an enabled resource of the instance.
 func (r *run) selectsInstance(id string) bool {
 	return slices.ContainsFunc(r.l.Manifest.Resources, func(resource model.Resource) bool {
-		return resource.Off == "" && slices.Contains(resource.Instances, id)
+		return resource.Off == nil && slices.Contains(resource.Origin.Instances, id)
 	})
 }

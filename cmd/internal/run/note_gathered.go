@@ -19,7 +19,7 @@ func (r *run) compareGathered(ctx context.Context) {
 	var differing []string
 	for _, name := range l.Source.Shared {
 		reader := l.Shared[name].Reader
-		if r.SkipGuards && reader != nil && reader.About().Spawns {
+		if r.SkipGuards && reader != nil && reader.About().Process.Spawns {
 			continue
 		}
 		subject := "the fact " + name + " of " + inv.Name

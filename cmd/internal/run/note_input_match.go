@@ -17,7 +17,7 @@ import (
 
 // listInputs returns the paths and patterns under `inputs` of r.
 func listInputs(r *model.Resource) (list []*fileset.Input) {
-	for _, read := range r.Footprint.Reads {
+	for _, read := range r.Objects.Reads {
 		if read.By == model.ByInputs && read.Input != nil {
 			list = append(list, read.Input)
 		}
@@ -36,7 +36,7 @@ func matchesBelow(p fileset.Pattern, below string) bool {
 
 // formatExclusion returns the quoted item that excludes an absolute path from the `inputs` of a command.
 func formatExclusion(command *model.Resource, path string) string {
-	relative, _ := filepath.Rel(command.Spec.About().Cwd, path) // empty if the command's directory is unknown
+	relative, _ := filepath.Rel(command.Spec.About().Shown.Cwd, path) // empty if the command's directory is unknown
 	return strconv.Quote("!" + cmp.Or(relative, path))
 }
 

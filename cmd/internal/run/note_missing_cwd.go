@@ -20,20 +20,20 @@ func noteMissingDirs(m *model.Manifest, planned []model.Result) (notes []model.P
 		}
 		about := r.Spec.About()
 		switch {
-		case lacksDeclaredDir(about) && !mayCreate(about.Cwd, changed, trees):
+		case lacksDeclaredDir(about) && !mayCreate(about.Shown.Cwd, changed, trees):
 			notes = append(notes, model.Problem{Pos: r.Pos, ID: r.ID(), Property: "cwd", Note: true, Advice: model.Advice{
-				Message:    about.Surroundings.Cwd + " does not exist, and no earlier resource creates it",
+				Message:    about.Shown.Surroundings.Cwd + " does not exist, and no earlier resource creates it",
 				Suggestion: "correct the path, or create the directory first",
 			}})
 		case !about.Independent:
 			return notes
 		}
-		for _, claim := range r.Objects {
-			if claim.Kind != model.ObjectPath || claim.Role == model.RoleNeeds {
+		for _, claim := range r.Objects.Claims {
+			if claim.Kind != model.ObjectPath || claim.Relation == model.ClaimNeeds {
 				continue
 			}
 			changed = append(changed, claim.Name)
-			if isPlainDir := r.Footprint.Directory && len(about.Sources) == 0; !isPlainDir {
+			if isPlainDir := r.IsDirectory() && len(about.Files.Sources) == 0; !isPlainDir {
 				trees = append(trees, claim.Name)
 			}
 		}
@@ -48,9 +48,9 @@ func mayCreate(dir string, changed, trees []string) bool {
 }
 
 func lacksDeclaredDir(about model.About) bool {
-	if about.Surroundings.Cwd == "" || about.Cwd == "" { // Cwd is unknown while the command waits for a fact
+	if about.Shown.Surroundings.Cwd == "" || about.Shown.Cwd == "" { // Cwd is unknown while the command waits for a fact
 		return false
 	}
-	_, err := os.Stat(about.Cwd)
+	_, err := os.Stat(about.Shown.Cwd)
 	return os.IsNotExist(err)
 }

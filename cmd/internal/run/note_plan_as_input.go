@@ -34,7 +34,7 @@ func (r *run) notePlanAsInput() {
 // absolute path without symlinks.
 func suggestWithoutPlan(command *model.Resource, file string) string {
 	const elsewhere = "save the plan elsewhere"
-	if command.Off != "" {
+	if command.Off != nil {
 		return ""
 	}
 	var matched []string // the paths under which the command reads the file

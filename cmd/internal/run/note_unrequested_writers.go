@@ -46,7 +46,7 @@ func readsOutputs(reader, writer *model.Resource) bool {
 			return true
 		}
 		for _, output := range listOverlapping(in, writer) {
-			if namesOutput(in.Pattern, output) || matchesFileIn(in, output.Base, writer.Footprint.Generates) {
+			if namesOutput(in.Pattern, output) || matchesFileIn(in, output.Base, writer.Generates()) {
 				return true
 			}
 		}
@@ -56,14 +56,14 @@ func readsOutputs(reader, writer *model.Resource) bool {
 
 // matchesCreated reports whether in matches a path under `creates` of writer, or starts in such a path.
 func matchesCreated(in *fileset.Input, writer *model.Resource) bool {
-	return writer.Footprint.Creates != nil && slices.ContainsFunc(writer.Footprint.Creates.List(), func(path string) bool {
+	return writer.Creates() != nil && slices.ContainsFunc(writer.Creates().List(), func(path string) bool {
 		return fileset.Pattern{Base: path}.MayOverlap(in.Pattern) && !in.Exclude.Cover(path, false)
 	})
 }
 
 // listOverlapping returns the items under `generates` of writer that may contain a file of in.
 func listOverlapping(in *fileset.Input, writer *model.Resource) (outputs []fileset.Pattern) {
-	all := writer.Footprint.Generates
+	all := writer.Generates()
 	for i := 0; all != nil && i < len(all.Include); i++ {
 		if item := (fileset.Set{Include: all.Include[i : i+1], Exclude: all.Exclude}); item.MayOverlap(in) {
 			outputs = append(outputs, all.Include[i])

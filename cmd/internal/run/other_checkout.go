@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/settle-cm/settle/model"
-	"github.com/settle-cm/settle/resources/exec"
 )
 
 // Checkouts of a named manifest share one journal, which records work by resource id and not by checkout. So a success in one
@@ -42,17 +41,17 @@ func mayDisturb(r *model.Resource, memory *model.Memory) bool {
 	switch {
 	case slices.ContainsFunc(memory.Owed, func(o model.OwedRefresh) bool { return isNamed(o.ID) || isNamed(o.By) }):
 		return true
-	case r.Off != "" && !r.IsDisabled(): // a command on request that the task does not request
+	case r.Off != nil && !r.IsDisabled(): // a command on request that the task does not request
 		return false
 	case r.Pair != nil, r.Publishes():
 		return true
-	case r.Footprint.IsGroup:
+	case r.IsGroup():
 		return false
 	}
-	isStandalone, isBound := exec.DescribeReach(r.Spec)
+	effects := r.ExecEffects()
 	hasLeftPaths := len(memory.RemainsOf(r).Paths) > 0
-	reliesOnMark := r.Footprint.Creates != nil || hasLeftPaths // only the unfinished mark shows that an output is partial
-	return !isStandalone || reliesOnMark && !isBound
+	reliesOnMark := r.Creates() != nil || hasLeftPaths // only the unfinished mark shows that an output is partial
+	return !effects.IsStandalone || reliesOnMark && !effects.IsBoundToCheckout
 }
 
 // ownsState reports whether the run stores what its manifest declares, such as its objects and health checks.

@@ -78,7 +78,7 @@ func listNames(manifests []*model.Manifest) (ids, tags []string) {
 	for _, m := range manifests {
 		for i := range m.Resources {
 			r := &m.Resources[i]
-			ids, tags = append(append(ids, r.ID()), r.Instances...), append(tags, r.Tags...)
+			ids, tags = append(append(ids, r.ID()), r.Origin.Instances...), append(tags, r.Tags...)
 			if r.Alias != "" {
 				ids = append(ids, r.AliasID())
 			}

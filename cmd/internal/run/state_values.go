@@ -80,7 +80,7 @@ func (s *valueSums) index() {
 		if !r.Subscribes() && !r.Publishes() {
 			continue
 		}
-		if used := strings.Join(s.listVariables(r.Values), "\x00"); used != "" {
+		if used := strings.Join(s.listVariables(r.Origin.Values), "\x00"); used != "" {
 			s.used[r.ID()], s.used[r.AliasID()] = used, used
 		}
 	}
@@ -154,7 +154,7 @@ func (r *run) admitValues() *exit.Refusal {
 		subscriber := &r.l.Manifest.Resources[n]
 		owed := r.state.OwedTo(subscriber)
 		at := slices.IndexFunc(owed, sums.isOfOtherEnvironment)
-		if at < 0 || subscriber.Off != "" {
+		if at < 0 || subscriber.Off != nil {
 			continue
 		}
 		if project.ReadHead(r.l.Source).HasVariableInName() {
@@ -185,7 +185,7 @@ func (s *valueSums) describe(subscriber *model.Resource, since string) string {
 			}
 		}
 	}
-	now := s.listVariables(subscriber.Values)
+	now := s.listVariables(subscriber.Origin.Values)
 	joinMissing := func(list, other []string) string {
 		missing := slices.DeleteFunc(slices.Clone(list), func(text string) bool { return slices.Contains(other, text) })
 		if len(missing) == 0 {

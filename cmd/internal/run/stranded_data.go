@@ -57,8 +57,8 @@ func (r *run) admitRenames(ctx context.Context) *exit.Refusal {
 func compareInstances(m *model.Manifest, records []*model.Creation) (map[string][]leavingInstance, map[string]bool) {
 	seen, arriving := map[string]bool{}, map[string]bool{}
 	for i := range m.Resources {
-		if resource := &m.Resources[i]; resource.Off == "" {
-			for _, id := range resource.Instances {
+		if resource := &m.Resources[i]; resource.Off == nil {
+			for _, id := range resource.Origin.Instances {
 				seen[id], arriving[id] = true, true
 			}
 		}

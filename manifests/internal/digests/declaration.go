@@ -2,7 +2,7 @@ package digests
 
 import "gopkg.in/yaml.v3"
 
-// Declaration is the input for model.Resource.Unevaluated.
+// Declaration is the input for model.ResourceDigests.Unevaluated.
 type Declaration struct {
 	Properties map[string]*yaml.Node // as written, including the defaults
 	Templates  map[string]string     // the evaluated paths under `template` and `jinja`, by property

@@ -64,7 +64,7 @@ func (s *Set) Resolve(resources []model.Resource) (loops []model.FileLoop) {
 		var dependencies []int
 		l.Item, dependencies = l.listDependencies(resources)
 		for _, n := range dependencies {
-			if r := &resources[n]; r.Footprint.Creates != nil || r.Footprint.Generates != nil {
+			if r := &resources[n]; r.Creates() != nil || r.Generates() != nil {
 				l.Commands = append(l.Commands, r.ID())
 			}
 		}
@@ -80,7 +80,7 @@ func (l *loop) listLater(resources []model.Resource) (ids []string) {
 	for n := range resources {
 		r := &resources[n]
 		isLater := r.File == l.NamePos.File && r.Line > l.NamePos.Line
-		if isLater && r.Footprint.Generates != nil && slices.ContainsFunc(r.Footprint.Generates.Include, isMatch) {
+		if isLater && r.Generates() != nil && slices.ContainsFunc(r.Generates().Include, isMatch) {
 			ids = append(ids, r.ID())
 		}
 	}
@@ -101,7 +101,7 @@ func (l *loop) listDependencies(resources []model.Resource) (item string, depend
 	for n := range resources {
 		r := &resources[n]
 		isEmpty = isEmpty && r.Pos != l.NamePos
-		if r.Pos == l.NamePos && r.Off == "" {
+		if r.Pos == l.NamePos && r.Off == nil {
 			item = r.ID()
 			for _, e := range r.Upstream {
 				add(e.On)

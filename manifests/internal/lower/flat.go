@@ -27,7 +27,7 @@ func Flatten(in *entry.Entries) []model.Body {
 	for _, body := range in.Bodies {
 		n := index[body.Ref.String()]
 		r := &in.Resources[n]
-		if slices.ContainsFunc(r.Instances, func(id string) bool { _, runs := index[id]; return runs && strings.HasPrefix(r.Name, id+"/") }) {
+		if slices.ContainsFunc(r.Origin.Instances, func(id string) bool { _, runs := index[id]; return runs && strings.HasPrefix(r.Name, id+"/") }) {
 			continue
 		}
 		for _, property := range append(entry.LinkProperties[:], entry.RestartOn) {
@@ -48,7 +48,7 @@ func writeEdges(in *entry.Entries, n int, wished map[entry.Wish]bool, values map
 	for _, e := range r.Upstream {
 		property := "require"
 		switch id := in.IDs[e.On]; {
-		case r.Footprint.Steps != nil: // the items stay under `steps`
+		case r.Steps() != nil: // the items stay under `steps`
 			continue
 		case e.By > model.ByNotify && !wished[entry.Wish{From: n, Edge: e}]:
 			continue
@@ -79,7 +79,7 @@ func flattenPins(in *entry.Entries) {
 			continue
 		}
 		pins := model.Value{Shape: model.List, Default: command.Values[entry.Pins].Default}
-		for _, id := range in.Resources[p.From].Pins {
+		for _, id := range in.Resources[p.From].Undo.Pins {
 			if bodies[id] != nil {
 				pins.Items = append(pins.Items, model.Value{Text: id, Quoted: true})
 			}

@@ -96,7 +96,10 @@ func (s *spec) Read(ctx context.Context) model.Reading { return s.ask(ctx) }
 func (s *spec) Form() []byte { return s.form }
 
 func (s *spec) About() model.About {
-	return model.About{Spawns: true, Inputs: s.inputs, Environ: s.environ}
+	return model.About{
+		Process: model.ProcessTraits{Spawns: true}, Files: model.InputFiles{Inputs: s.inputs},
+		Shown: model.Display{Environ: s.environ},
+	}
 }
 
 func (*spec) Check(context.Context, model.Ask) (model.Decision, error) { return model.Decision{}, nil }

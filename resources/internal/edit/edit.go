@@ -101,7 +101,7 @@ var pathProperty = model.Property{
 // decode decodes the properties common to line and block.
 func (e *Editor) decode(b *model.Body) (*piece, textedit.Place) {
 	p := &piece{editor: e, ref: b.Ref, pos: b.Pos, dir: b.Dir, writer: e.env.DecodeWriter(b), create: b.Bool("create"), sensitive: b.Bool("sensitive")}
-	p.selfDirs = b.Footprint.SelfDirs
+	p.selfDirs = b.Origin.SelfDirs
 	p.value = kit.DecodeDeclared(b, b.Values["line"])
 	if b.Has("content") {
 		p.value = kit.DecodeDeclared(b, b.Values["content"])
@@ -213,7 +213,7 @@ func (p *piece) claim(b *model.Body, key string) model.Spec {
 
 // About reports that the resource reads and changes only its file.
 func (p *piece) About() model.About {
-	return model.About{Independent: true, Inputs: p.writer.Validator.Inputs()}
+	return model.About{Independent: true, Files: model.InputFiles{Inputs: p.writer.Validator.Inputs()}}
 }
 
 // edit returns the result of editing f, without writing it.

@@ -18,7 +18,7 @@ func noteReversal(t *passwd.Table, c *passwd.Change) {
 	if !c.NeedsReversal() {
 		return
 	}
-	c.Reversal = &model.Reversal{Subjects: []model.Subject{passwd.Subject(c.Account)}}
+	c.Reversal = &model.Reversal{Subjects: []model.UndoTarget{passwd.Subject(c.Account)}}
 	if c.Action == model.ActionRemove {
 		for _, member := range t.Group(c.Account.Name).Members {
 			s := passwd.Subject(model.UserObject(member))
@@ -31,7 +31,7 @@ func noteReversal(t *passwd.Table, c *passwd.Change) {
 // Reverser returns the functions that snapshot and restore groups for undo.
 func Reverser(db *passwd.Database) model.Reverser {
 	return model.Reverser{
-		Describe: func(ctx context.Context, s model.Subject, _ string) (model.Description, error) {
+		Describe: func(ctx context.Context, s model.UndoTarget, _ string) (model.Snapshot, error) {
 			return passwd.Describe(ctx, db, passwd.Names{}, func(t *passwd.Table) (d *description, _ error) {
 				if g := t.Group(s.Name); g != nil && !g.Remote {
 					d = &description{g.GID}

@@ -16,7 +16,7 @@ import (
 
 // keepLarge saves a large file in the undo directory dir, and sets the copy's name and digest in was. It uses a hard link
 // only if the file is about to be removed, because `write: in_place` would otherwise modify the copy too.
-func keepLarge(s model.Subject, from io.Reader, dir string, was *entry) (err error) {
+func keepLarge(s model.UndoTarget, from io.Reader, dir string, was *entry) (err error) {
 	to := files.NameCopy(dir, s.Name)
 	was.Copy = filepath.Base(to)
 	_ = os.Remove(to) // a killed run may have left an unused copy

@@ -16,7 +16,7 @@ import (
 )
 
 // readGrants parses the access rules in a sudo or sshd configuration file. It returns nil for other files.
-func (e *Env) readGrants(s model.Subject, have disk.State) (grants []model.Grant) {
+func (e *Env) readGrants(s model.UndoTarget, have disk.State) (grants []model.Grant) {
 	program, split := model.FindGrantor(s.Name), splitSudoRule
 	if program == "" || have.Kind != disk.Regular || have.Size > maxInState || s.Part != model.Whole {
 		return nil
@@ -97,7 +97,7 @@ func (r *pathReturn) warnOfGrants(have disk.State) []string {
 
 // listReentries returns the ssh keys and the sudo or sshd access that restoring the file brings back.
 func (r *pathReturn) listReentries(have disk.State, ahead *model.Foresight) (reentries []model.Reentry) {
-	now, next := r.env.readGrants(r.Subject, have), r.Former.Grants
+	now, next := r.env.readGrants(r.UndoTarget, have), r.Former.Grants
 	groups := append(listExtraGroups("AllowGroups", next, now), listExtraGroups("DenyGroups", now, next)...)
 	for _, user := range slices.Concat(r.listAdmitted(have), listWidenedSudoRules(now, next), groups) {
 		reentries = append(reentries, model.Reentry{Account: user, File: r.Name})
@@ -134,7 +134,7 @@ func listSSHGroups(keyword string, grants []model.Grant) (groups []string) {
 
 // listAdmitted returns the users whom the snapshot of the file allows by name, and the current file does not.
 func (r *pathReturn) listAdmitted(have disk.State) (users []string) {
-	now := r.env.readGrants(r.Subject, have)
+	now := r.env.readGrants(r.UndoTarget, have)
 	for _, g := range slices.Concat(r.Former.Grants, now) {
 		isNamed := g.IsPersonal() && strings.HasPrefix(g.Rule, g.User) // skip group rules: membership may have changed
 		other := now

@@ -12,7 +12,7 @@ type Declared struct{ text, literal string }
 // DecodeDeclared returns the Declared of a property's value. The literal part of a text that Jinja has rendered is
 // unknown.
 func DecodeDeclared(b *model.Body, v model.Value) Declared {
-	if b.IsTask {
+	if b.FromPlaybook {
 		return Declared{text: v.Text}
 	}
 	return Declared{text: v.Text, literal: v.Template()}

@@ -45,14 +45,14 @@ func (e *Env) returnPath(ret model.Return) model.Spec {
 }
 
 // FormerContent returns the content stored in the undo snapshot of a small file.
-func FormerContent(d model.Description) []byte {
+func FormerContent(d model.Snapshot) []byte {
 	_, content, _ := bytes.Cut(d.State, []byte("\n"))
 	return content
 }
 
 // DescribeContent returns a snapshot without metadata, usable only with FormerContent.
-func DescribeContent(content string) model.Description {
-	return model.Description{State: []byte("\n" + content)}
+func DescribeContent(content string) model.Snapshot {
+	return model.Snapshot{State: []byte("\n" + content)}
 }
 
 func (*pathReturn) About() model.About { return model.About{Independent: true} }
@@ -63,7 +63,7 @@ func (r *pathReturn) look(ahead *model.Foresight) (p present, err error) {
 		return p, fmt.Errorf("read the record of %s: %w", r.Name, r.damage)
 	}
 	if outcome, _ := ahead.Of(r.Object); !outcome.Absent {
-		p.State, err = r.env.lookAt(r.Subject)
+		p.State, err = r.env.lookAt(r.UndoTarget)
 	}
 	isWhole := r.Part == model.Whole
 	if err == nil && p.Kind == disk.Regular && isWhole {
@@ -323,7 +323,7 @@ func (r *pathReturn) give(path string, was rights, have disk.State, effect *mode
 	earlier := effect.Finally
 	effect.Finally = func() string {
 		last, _ := was.resolve(have, true)
-		if found, err := r.env.lookAt(model.Subject{Object: model.PathObject(path)}); err == nil && found.IsOwnedBy(&now.UID, &now.GID) {
+		if found, err := r.env.lookAt(model.UndoTarget{Object: model.PathObject(path)}); err == nil && found.IsOwnedBy(&now.UID, &now.GID) {
 			_ = r.env.Disk.Adjust(path, &last.Mode, &last.UID, &last.GID) // the step just set owner and mode, so this is permitted
 		}
 		if earlier != nil {

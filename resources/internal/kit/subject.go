@@ -29,14 +29,14 @@ var gates = sync.OnceValue(func() *regexp.Regexp {
 
 // PathSubject returns the undo target for an absolute path, excluding a directory's contents. Symlinks in parent
 // directories are resolved, because a run may change one file under two names, and a symlink may later point elsewhere.
-func PathSubject(path string) model.Subject {
+func PathSubject(path string) model.UndoTarget {
 	name := filepath.Join(files.Real(filepath.Dir(path)), filepath.Base(path))
-	s := model.Subject{Object: model.PathObject(name), Reverser: PathReverserName, Account: findKeyOwner(path)}
+	s := model.UndoTarget{Object: model.PathObject(name), Reverser: PathReverserName, Account: findKeyOwner(path)}
 	s.IsGate = s.Account != "" || gates().MatchString(path) || name != path && gates().MatchString(name)
 	return s
 }
 
-// The values of Subject.Detail for a path.
+// The values of UndoTarget.Detail for a path.
 const (
 	WrittenInPlace = "in_place" // undo also writes the content in place
 	HoldsData      = "data"     // settle only creates the file; undo keeps it if a program wrote to it
@@ -61,8 +61,8 @@ func (e *Env) AddParents(r *model.Reversal, path string) {
 
 // AddLoss adds a path that will be replaced or removed to r, with everything below it. If that cannot be saved, it marks
 // the change as irreversible.
-func (e *Env) AddLoss(r *model.Reversal, s model.Subject, have disk.State) {
-	subjects, size, count := []model.Subject{s}, have.Size, 0
+func (e *Env) AddLoss(r *model.Reversal, s model.UndoTarget, have disk.State) {
+	subjects, size, count := []model.UndoTarget{s}, have.Size, 0
 	var below []string
 	var err error
 	hasSpecial := have.Kind == disk.Special
@@ -93,7 +93,7 @@ func (e *Env) AddLoss(r *model.Reversal, s model.Subject, have disk.State) {
 
 // AttributeSubject returns the undo target for a change of owner or mode. It excludes a file's content, which a program may
 // be writing.
-func AttributeSubject(path string, kind disk.Kind) model.Subject {
+func AttributeSubject(path string, kind disk.Kind) model.UndoTarget {
 	s := PathSubject(path)
 	if kind == disk.Regular || kind == disk.Special {
 		s.Part = model.PartAttributes
@@ -115,7 +115,7 @@ func (w Writer) Reversal(ask model.Ask, f File, hasSecret bool) *model.Reversal 
 	if w.InPlace {
 		s.Detail = WrittenInPlace
 	}
-	r := &model.Reversal{Subjects: []model.Subject{s}}
+	r := &model.Reversal{Subjects: []model.UndoTarget{s}}
 	if w.Parents {
 		w.AddParents(r, f.place())
 	}

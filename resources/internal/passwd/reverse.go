@@ -12,8 +12,8 @@ import (
 )
 
 // Subject returns the undo target for an account. Its reverser is named after the account's kind.
-func Subject(account model.Object) model.Subject {
-	s := model.Subject{Object: account, Reverser: account.Kind, IsGate: true}
+func Subject(account model.Object) model.UndoTarget {
+	s := model.UndoTarget{Object: account, Reverser: account.Kind, IsGate: true}
 	if account.Kind == model.ObjectUser {
 		s.Account = account.Name
 	}
@@ -25,20 +25,20 @@ func (c *Change) NeedsReversal() bool { return c.ask.NeedsReversal && c.Action !
 
 // Describe rereads the accounts, and returns the result of find as an undo snapshot. find returns nil for an absent
 // account.
-func Describe[T any](ctx context.Context, db *Database, names Names, find func(*Table) (*T, error)) (model.Description, error) {
+func Describe[T any](ctx context.Context, db *Database, names Names, find func(*Table) (*T, error)) (model.Snapshot, error) {
 	db.changing.Lock()
 	defer db.changing.Unlock()
 	db.forget()
 	t, err := db.Read(ctx, model.Ask{}, names)
 	if err != nil {
-		return model.Description{}, err
+		return model.Snapshot{}, err
 	}
 	found, err := find(t)
 	if err != nil {
-		return model.Description{}, err
+		return model.Snapshot{}, err
 	}
 	state, err := json.Marshal(found)
-	return model.Description{IsAbsent: found == nil, State: state, Sum: fmt.Sprintf("%x", sha256.Sum256(state))}, err
+	return model.Snapshot{IsAbsent: found == nil, State: state, Sum: fmt.Sprintf("%x", sha256.Sum256(state))}, err
 }
 
 // Return returns the undo step for an account, which decodes the snapshot and passes it to decide.

@@ -56,7 +56,7 @@ func (r *resource) needAccounts(b *model.Body) {
 		account := &resource{kind: r.kind, Instance: program.Instance{Name: r.textOf(property), Values: r.Values}}
 		if account.Name != "" && !r.Absent {
 			need := model.Object{Kind: program.KindOf(r.Access.Uses[property]), Name: account.identify().Name}
-			b.Footprint.Needs = append(b.Footprint.Needs, need)
+			b.Objects.Needs = append(b.Objects.Needs, need)
 		}
 	}
 }
@@ -121,11 +121,11 @@ func (r *resource) protectDeclared(have state) error {
 }
 
 // markClosed marks s as access, so that `settle undo` reopens the account only with --only.
-func (r *resource) markClosed(s *model.Subject) { s.IsGate, s.Account = true, r.object.String() }
+func (r *resource) markClosed(s *model.UndoTarget) { s.IsGate, s.Account = true, r.object.String() }
 
 // markRevoked records in s whether a change of a declared account ends its login, replaces its password, or
 // revokes a privilege. former has the previous values.
-func (r *resource) markRevoked(s *model.Subject, c *change, have state, former *resource) {
+func (r *resource) markRevoked(s *model.UndoTarget, c *change, have state, former *resource) {
 	for property, closed := range r.Access.Close {
 		wasOpen := have.isPresent() && !slices.Contains(have[property], closed)
 		if wasOpen && (r.Absent || slices.Contains(c.changed, property)) {

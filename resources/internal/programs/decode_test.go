@@ -10,7 +10,6 @@ func decode(f *fixture) {
 	f.note("", nil, f.read("a: {"+f.declared+"}, "+f.others))
 	for _, r := range f.loaded {
 		f.note("Objects", r.Objects, nil)
-		f.note("Footprint", r.Footprint, nil)
 		f.note("About", r.Spec.About(), nil)
 	}
 }
@@ -20,7 +19,7 @@ func TestDecode(t *testing.T) {
 		{
 			name:     "an identity of several properties",
 			typeKeys: "identity: [color, size, shiny]", declared: "color: dark red, size: 7",
-			want: `Objects.Name: "dark red" size=7`, not: "shiny",
+			want: `Claims.Name: "dark red" size=7`, not: "shiny",
 		},
 		{
 			name:     "two resources have the same identity",
@@ -28,11 +27,11 @@ func TestDecode(t *testing.T) {
 			want: "error: | already declared by thing#a",
 		},
 		{name: "an owned path needs its directory", typeKeys: "owns: [/srv/x]", want: "Reads.Path: /srv\n"},
-		{name: "run_as needs the user", typeKeys: "run_as: ana", want: "Objects.Name: ana | About.User: ana"},
+		{name: "run_as needs the user", typeKeys: "run_as: ana", want: "Claims.Name: ana | Process.User: ana"},
 		{
 			name:     "only absolute paths are needed",
 			typeKeys: "needs: {sources: [/srv//x, tmpfs], programs: [/opt/tool]}",
-			want:     "Footprint.Sources: /srv/x | Uses: /srv/x | Uses: /opt/tool", not: "tmpfs",
+			want:     "Objects.Sources: /srv/x | Uses: /srv/x | Uses: /opt/tool", not: "tmpfs",
 		},
 		{
 			name: "the folder and the project's files are inputs",

@@ -70,14 +70,14 @@ func (r *resource) reverse(c *change, have state, ask model.Ask) *model.Reversal
 		return &model.Reversal{Lasting: lasting, Goal: r.sumGoal(c, have)}
 	}
 	detail := r.withoutNeedlessSecrets(former, have).encode(proof)
-	s := model.Subject{Object: r.object, Reverser: Reverser, Detail: detail, IsGate: len(have[saysGate]) > 0}
+	s := model.UndoTarget{Object: r.object, Reverser: Reverser, Detail: detail, IsGate: len(have[saysGate]) > 0}
 	s.Account = cmp.Or(have[saysGate]...)
 	s.HasSecret = have.isPresent() && r.replacesSecret(c, former.Values)
 	r.markRevoked(&s, c, have, former)
 	if c.lost != "" {
-		return &model.Reversal{Subjects: []model.Subject{s}, Lasting: "it " + c.lost, Advice: "settle restore brings back the files that a change loses"}
+		return &model.Reversal{Subjects: []model.UndoTarget{s}, Lasting: "it " + c.lost, Advice: "settle restore brings back the files that a change loses"}
 	}
-	return &model.Reversal{Subjects: []model.Subject{s}, Remainder: r.join(have[saysStays]), Goal: r.sumGoal(c, have)}
+	return &model.Reversal{Subjects: []model.UndoTarget{s}, Remainder: r.join(have[saysStays]), Goal: r.sumGoal(c, have)}
 }
 
 // sumGoal returns a digest of the declared values (Reversal.Goal) if the diff omits some, because `get` cannot print them.

@@ -146,8 +146,8 @@ func (r *Runner) WatchWriters(t model.Type) model.Type {
 		if b.Off || b.Text(propertyEnsure) == "absent" {
 			return spec
 		}
-		for _, c := range b.Objects {
-			if c.Kind == model.ObjectPath && c.Role == model.RoleOwns && model.Overlap(c.Part, model.PartContent) {
+		for _, c := range b.Objects.Claims {
+			if c.Kind == model.ObjectPath && c.Relation == model.ClaimOwns && model.Overlap(c.Part, model.PartContent) {
 				r.writers.Store(c.Name, append(r.listWriters(c.Name), writer{b.Ref, !model.IsPiece(c.Part), b.Text("line") + b.Text("content")}))
 			}
 		}

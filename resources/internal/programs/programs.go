@@ -150,7 +150,7 @@ type resource struct {
 
 func (k *kind) decode(b *model.Body, in program.Instance) model.Spec {
 	r := &resource{kind: k, Instance: in, id: b.Ref.String(), timeout: b.Duration("timeout"), sensitive: b.Bool("sensitive")}
-	r.Values, r.selfDirs = slices.Clone(in.Values), b.Footprint.SelfDirs
+	r.Values, r.selfDirs = slices.Clone(in.Values), b.Origin.SelfDirs
 	for i, e := range r.Values {
 		p := findProperty(k.Properties, e.Key)
 		if truth, ok := value.Truth(e.Value); ok && p.Type == value.Bool { // normalize spellings such as yes or True
@@ -176,17 +176,17 @@ func (k *kind) decode(b *model.Body, in program.Instance) model.Spec {
 		k.decoded[r.id] = r
 	}
 	if k.Undo && k.Refresh && !r.Absent {
-		b.Footprint.Refresh = &model.Subject{Object: r.object, Part: model.PartRefresh, Reverser: Reverser, Detail: r.encode("")}
+		b.Undo.Refresh = &model.UndoTarget{Object: r.object, Part: model.PartRefresh, Reverser: Reverser, Detail: r.encode("")}
 	}
 	return r.makeSpec()
 }
 
 func (r *resource) drive(compare func(context.Context, model.Ask) (*kit.Change, error)) *kit.Driver {
-	about := model.About{Journaled: true, KeepsState: true, User: otherUser(r.RunAs)}
+	about := model.About{Journaled: true, KeepsState: true, Process: model.ProcessTraits{User: otherUser(r.RunAs)}}
 	about.Stays, about.Paths = r.id == "" && !r.Prune, r.Owns
 	about.IsLoginKey = r.Keys == program.LoginKeys
 	if r.Dir != "" {
-		about.Inputs = append([]string{r.Dir + "/"}, r.Shared...)
+		about.Files.Inputs = append([]string{r.Dir + "/"}, r.Shared...)
 	}
 	r.addFiles(&about)
 	return &kit.Driver{Facts: about, Sensitive: r.sensitive, Turn: &r.turn, Compare: r.guardKeys(compare)}

@@ -26,13 +26,13 @@ func (r *resource) addFiles(about *model.About) {
 	if len(r.ProjectFiles) == 0 {
 		return
 	}
-	about.ProjectFiles = map[string]string{}
+	about.Files.ProjectFiles = map[string]string{}
 	for property, path := range r.ProjectFiles {
 		written, _ := r.Values.At(property)
-		about.ProjectFiles[path] = toText(written)
+		about.Files.ProjectFiles[path] = toText(written)
 	}
-	about.Sources = slices.Sorted(maps.Keys(about.ProjectFiles))
-	about.Inputs = append(about.Inputs, about.Sources...)
+	about.Files.Sources = slices.Sorted(maps.Keys(about.Files.ProjectFiles))
+	about.Files.Inputs = append(about.Files.Inputs, about.Files.Sources...)
 }
 
 // resolveFiles returns the property values with absolute paths for project files. Removals and undos get "" instead: they

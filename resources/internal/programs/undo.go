@@ -135,7 +135,7 @@ func (r *Runner) NewReverser() model.Reverser {
 
 // listAccounts returns the `run_as` user and the values in a snapshot. A snapshot does not say which properties name an
 // account.
-func listAccounts(d model.Description) []string {
+func listAccounts(d model.Snapshot) []string {
 	var c call
 	_ = json.Unmarshal(d.State, &c) // the undo step reports a damaged snapshot
 	values, _ := readValues(c.Values)
@@ -147,23 +147,23 @@ func listAccounts(d model.Description) []string {
 }
 
 // describe takes an undo snapshot. It runs `get` with SETTLE_SECOND_LOOK, so that the script can skip network access.
-func (r *Runner) describe(ctx context.Context, s model.Subject, dir string) (model.Description, error) {
+func (r *Runner) describe(ctx context.Context, s model.UndoTarget, dir string) (model.Snapshot, error) {
 	declared, proof, err := r.decodeCall([]byte(s.Detail), s.Object, dir)
 	if err == nil && dir != "" {
 		err = declared.store(dir)
 	}
 	if err != nil || s.Part == model.PartRefresh {
-		return model.Description{State: []byte(s.Detail)}, err
+		return model.Snapshot{State: []byte(s.Detail)}, err
 	}
 	have, err := declared.get(ctx, model.Ask{IsSecondLook: true})
 	if err == nil && !have.isPresent() && len(have[saysRefuse]) > 0 { // after `@refuse`, the object may exist anyway
 		err = declared.refuse(have)
 	}
 	if err != nil {
-		return model.Description{}, err
+		return model.Snapshot{}, err
 	}
 	former, lasting := declared.findFormer(have, proof)
-	d := model.Description{IsAbsent: former.Absent, State: []byte(former.encode("")), Lasting: lasting}
+	d := model.Snapshot{IsAbsent: former.Absent, State: []byte(former.encode("")), Lasting: lasting}
 	if _, recalled := splitFormer(have[saysFormer]); len(recalled) == 0 { // otherwise `get` cannot report the full state
 		d.Sum = r.env.Sum(former.ensure(), former.Name, sortJSON(value.JSON(former.Values)))
 	}

@@ -71,7 +71,7 @@ func TestUndo(t *testing.T) {
 		f.ask.NeedsReversal = true
 		d, err := f.loaded[0].Spec.Check(f.t.Context(), f.ask)
 		f.must(err)
-		subject := f.loaded[0].Footprint.Refresh
+		subject := f.loaded[0].Undo.Refresh
 		if subject == nil {
 			subject = &d.Reversal.Subjects[0]
 		}
@@ -84,7 +84,7 @@ func TestUndo(t *testing.T) {
 		f.note("Sum", former.Sum, nil)
 		f.write("acted", "")
 		f.ask.NeedsReversal = false
-		f.converge(reverser.Return(model.Return{ID: "thing#a", Subject: *subject, Former: former, Dir: f.dir}))
+		f.converge(reverser.Return(model.Return{ID: "thing#a", UndoTarget: *subject, Former: former, Dir: f.dir}))
 	}, []row{
 		{
 			name:     "values return with their types",

@@ -60,7 +60,7 @@ type repository struct {
 func (r *repository) About() model.About {
 	about := model.About{Independent: true}
 	if r.key != nil {
-		about.Inputs, about.Sources = r.key.listPaths(), r.key.listPaths()
+		about.Files.Inputs, about.Files.Sources = r.key.listPaths(), r.key.listPaths()
 	}
 	return about
 }

@@ -49,7 +49,7 @@ func newCover(ask model.SurveyAsk, db *dpkg.Database) cover {
 	declared := map[string]bool{}
 	for i := range ask.Manifest.Resources {
 		r := &ask.Manifest.Resources[i]
-		if r.Off == "" {
+		if r.Off == nil {
 			c.addResource(r)
 			declared[r.ID()] = true
 		}
@@ -107,7 +107,7 @@ func (c *cover) addResource(r *model.Resource) {
 	if r.Type == objectCommand {
 		c.owners[model.Object{Kind: objectCommand, Name: r.Name}] = r
 	}
-	for _, claim := range r.Objects {
+	for _, claim := range r.Objects.Claims {
 		switch {
 		case claim.Kind == model.ObjectText:
 			name, text, _ := strings.Cut(claim.Name, "\x00")
@@ -115,7 +115,7 @@ func (c *cover) addResource(r *model.Resource) {
 				c.lines[name] = map[string]*model.Resource{}
 			}
 			c.lines[name][text] = r
-		case claim.Role == model.RoleNeeds:
+		case claim.Relation == model.ClaimNeeds:
 		case claim.Kind == model.ObjectPath:
 			c.addPath(r, claim)
 		case claim.Kind == model.ObjectUnit:
@@ -219,7 +219,7 @@ func (s *survey) coversFile(ctx context.Context, f *finding) bool {
 		return true
 	case s.cover.pieces[name] != nil && f.file.content != nil:
 		return s.coversLines(ctx, f)
-	case maker != nil && (maker.Type != "file" || maker.Footprint.Leaf): // such as a file with `replace: false`
+	case maker != nil && (maker.Type != "file" || maker.IsLeaf()): // such as a file with `replace: false`
 		return true
 	case maker != nil:
 		f.Reason, f.obstacle = "only its owner or mode is declared", "give a source to "+locate(maker)

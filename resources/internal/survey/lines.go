@@ -109,7 +109,7 @@ func (s *survey) declareLine(found *finding, l textedit.Derived) {
 
 // isTaken reports whether the manifest already has a resource named ref.
 func (s *survey) isTaken(ref model.Ref) bool {
-	return s.ask.Manifest != nil && slices.ContainsFunc(s.ask.Manifest.Resources, func(r model.Resource) bool { return r.Ref == ref && r.Off == "" })
+	return s.ask.Manifest != nil && slices.ContainsFunc(s.ask.Manifest.Resources, func(r model.Resource) bool { return r.Ref == ref && r.Off == nil })
 }
 
 // hasLine reports whether a declared resource writes, replaces or removes this line of the file.

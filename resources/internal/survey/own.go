@@ -91,7 +91,7 @@ func (s *survey) findOwnable(ctx context.Context) {
 	}
 	s.Ownable = map[string][]string{}
 	for _, r := range s.ask.Manifest.Resources {
-		if ids[r.ID()] && r.Off == "" && isCaptured(r.Pos) {
+		if ids[r.ID()] && r.Off == nil && isCaptured(r.Pos) {
 			name := path.Base(r.File)
 			s.Ownable[name] = append(s.Ownable[name], r.ID())
 		}

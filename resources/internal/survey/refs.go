@@ -116,7 +116,7 @@ func (s *survey) lookAtPath(ctx context.Context, name string) {
 
 // addEdit records a declared file's current content, to be copied back to its `source` in the project.
 func (s *survey) addEdit(ctx context.Context, name string, owner *model.Resource, source string) {
-	edit := model.HandEdit{ID: owner.ID(), Path: name, IsEncrypted: owner.Spec.About().Decrypted[source] != ""}
+	edit := model.HandEdit{ID: owner.ID(), Path: name, IsEncrypted: owner.Spec.About().Files.Decrypted[source] != ""}
 	relative, _ := filepath.Rel(s.ask.Manifest.Dir, source) // on error, IsLocal below is false
 	other := slices.IndexFunc(s.ask.Manifest.Resources, func(r model.Resource) bool {
 		return r.Ref != owner.Ref && disk.IsWithin(source, r.FindSource())

@@ -16,7 +16,7 @@ import (
 	"github.com/settle-cm/settle/resources/internal/passwd"
 )
 
-// partPair is the model.Subject.Part of a generated private key.
+// partPair is the model.UndoTarget.Part of a generated private key.
 const partPair = "key pair"
 
 // noteReversal lists the objects to snapshot for undo. The user's own group comes first, since it must be restored before
@@ -128,7 +128,7 @@ func (c *comparison) addHome(home string, s keyState, isRemoved bool) {
 		}
 	}
 	if c.keyPair != "" && isWritten(c.pairPath(home)) {
-		c.Reversal.Subjects = append(c.Reversal.Subjects, model.Subject{Object: model.PathObject(c.pairPath(home)), Part: partPair, Reverser: model.ObjectUser})
+		c.Reversal.Subjects = append(c.Reversal.Subjects, model.UndoTarget{Object: model.PathObject(c.pairPath(home)), Part: partPair, Reverser: model.ObjectUser})
 	}
 }
 
@@ -143,7 +143,7 @@ func (c *comparison) revokes() bool {
 }
 
 // addSubject adds an object to snapshot, marked as affecting the user's login.
-func (c *comparison) addSubject(s model.Subject) {
+func (c *comparison) addSubject(s model.UndoTarget) {
 	s.Account, s.IsGate, s.Revokes = c.name, true, c.revokes()
 	c.Reversal.Subjects = append(c.Reversal.Subjects, s)
 }
@@ -165,7 +165,7 @@ func FirstKeysReverser(db *passwd.Database, paths model.Reverser) model.Reverser
 	}}
 }
 
-// inNewHome is the model.Subject.Detail for keys written because the home changed.
+// inNewHome is the model.UndoTarget.Detail for keys written because the home changed.
 const inNewHome = "new home"
 
 // movedKeys is the undo step that removes keys from a new home, unless the old home cannot be restored.

@@ -20,7 +20,7 @@ import (
 type Copied struct {
 	ID   string // the resource's id
 	Name string // relative to the manifest where possible, so that it is the same in every checkout
-	// IsProjectFile is set if a `type: file` property names the file; see model.About.ProjectFiles.
+	// IsProjectFile is set if a `type: file` property names the file; see model.InputFiles.ProjectFiles.
 	IsProjectFile bool
 
 	path string // ends with a slash for a tree
@@ -32,15 +32,15 @@ func ListCopied(m *model.Manifest, redact func(string) string) (list []Copied) {
 	for i := range m.Resources {
 		r := &m.Resources[i]
 		about := r.Spec.About()
-		for _, path := range slices.AppendSeq(slices.Clip(about.Sources), maps.Keys(about.Decrypted)) {
+		for _, path := range slices.AppendSeq(slices.Clip(about.Files.Sources), maps.Keys(about.Files.Decrypted)) {
 			name := filepath.Clean(path)
-			written, isProjectFile := about.ProjectFiles[path]
+			written, isProjectFile := about.Files.ProjectFiles[path]
 			movesWithCheckout := isProjectFile && !filepath.IsAbs(written)
 			if short, err := filepath.Rel(m.Dir, path); err == nil && (filepath.IsLocal(short) || movesWithCheckout) {
 				name = short
 			}
-			if r.Off == "" {
-				list = append(list, Copied{r.ID(), redact(name), isProjectFile, path, about.Decrypted[path]})
+			if r.Off == nil {
+				list = append(list, Copied{r.ID(), redact(name), isProjectFile, path, about.Files.Decrypted[path]})
 			}
 		}
 	}

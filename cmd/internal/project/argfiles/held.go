@@ -47,19 +47,19 @@ func (s pathSums) of(r *model.Resource, sum model.KeyedSum) string {
 	var all strings.Builder
 	_, waits := r.Spec.(*model.Waiting) // with an unread fact, it does not claim the content yet
 	summed := ""
-	for i := range r.Objects {
-		c := &r.Objects[i]
+	for i := range r.Objects.Claims {
+		c := &r.Objects.Claims[i]
 		if c.Kind != model.ObjectPath || !c.IsExclusive() || r.Removal {
 			continue
 		}
 		if (waits || model.Overlap(c.Part, model.PartContent)) && c.Name != summed {
 			summed = c.Name
 			all.WriteString(s.ofFile(c.Name))
-			if r.Footprint.Leaf && r.Footprint.Replaces {
+			if r.IsLeaf() && r.Path.Replaces {
 				addEntries(&all, c.Name)
 			}
 		}
-		for _, tree := range r.Spec.About().Sources {
+		for _, tree := range r.Spec.About().Files.Sources {
 			if strings.HasSuffix(tree, "/") {
 				s.addCopies(&all, tree, c.Name)
 			}

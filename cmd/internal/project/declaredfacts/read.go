@@ -123,7 +123,7 @@ func (f *Facts) isReadable(fact model.Fact) bool {
 }
 
 func (f *Facts) isSkipped(fact model.Fact) bool {
-	return f.SkipCommands && fact.Spec != nil && fact.Spec.About().Spawns
+	return f.SkipCommands && fact.Spec != nil && fact.Spec.About().Process.Spawns
 }
 
 func (f *Facts) note(fact model.Fact, reading model.Reading) {

@@ -18,8 +18,8 @@ type taskKey struct {
 func listTaskIDs(m *model.Manifest) map[taskKey][]string {
 	ids := map[taskKey][]string{}
 	for i := range m.Resources {
-		if r := &m.Resources[i]; r.KeepsPlace && !r.IsHandler {
-			place := taskKey{r.Pos, r.Type, strings.Join(r.Instances, "\n")}
+		if r := &m.Resources[i]; r.KeepsPlace && !r.Origin.IsHandler {
+			place := taskKey{r.Pos, r.Type, strings.Join(r.Origin.Instances, "\n")}
 			ids[place] = append(ids[place], r.ID())
 		}
 	}

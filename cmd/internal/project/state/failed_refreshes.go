@@ -25,7 +25,7 @@ func ListFailedRefreshes(whole *model.Manifest, replay func() model.Memory, resu
 		r := &whole.Resources[n]
 		for _, owed := range memory.OwedTo(r) {
 			isStored := stored.Commands[owed.ID]
-			if !r.Footprint.IsRefreshOnly || !isStored && !hasFailed[r.ID()] {
+			if !r.IsRefreshOnly() || !isStored && !hasFailed[r.ID()] {
 				continue
 			}
 			record := model.Record{Kind: model.RecordOwed, ID: owed.ID, By: owed.By, Run: owed.Since, HasFailed: true, IsAssumed: owed.IsAssumed}
@@ -121,7 +121,7 @@ func findSuccessor(subscribers []*model.Resource, former []string) string {
 			return ""
 		}
 		isNew := !isFormer[r.ID()] && !isFormer[r.AliasID()]
-		if isNew && r.Footprint.IsRefreshOnly && !r.IsDisabled() {
+		if isNew && r.IsRefreshOnly() && !r.IsDisabled() {
 			added = append(added, r.ID())
 		}
 	}

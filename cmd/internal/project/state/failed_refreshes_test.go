@@ -15,8 +15,8 @@ func declareSubscribers(words string) *model.Manifest {
 	m := &model.Manifest{Resources: []model.Resource{{Ref: model.Ref{Type: "file", Name: "conf"}}, {Ref: model.Ref{Type: "file", Name: "cert"}}}}
 	for word := range strings.FieldsSeq(words) {
 		options := strings.Split(word, ":")
-		r := model.Resource{Ref: model.Ref{Type: "exec", Name: options[0]}, Upstream: []model.Edge{{On: 0, Refresh: true}}}
-		r.Footprint.IsRefreshOnly = !slices.Contains(options, "plain")
+		r := model.Resource{Ref: model.Ref{Type: "exec", Name: options[0]}, Edges: model.Edges{Upstream: []model.Edge{{On: 0, Refresh: true}}}}
+		r.Exec = &model.Exec{IsRefreshOnly: !slices.Contains(options, "plain")}
 		switch options[len(options)-1] {
 		case "cert":
 			r.Upstream = append(r.Upstream, model.Edge{On: 1, Refresh: true})
@@ -25,7 +25,7 @@ func declareSubscribers(words string) *model.Manifest {
 		case "waits":
 			r.Spec = &model.Waiting{}
 		case "off":
-			r.Off = "when is false"
+			r.Off = &model.Off{Reason: "when is false"}
 		}
 		m.Resources = append(m.Resources, r)
 	}

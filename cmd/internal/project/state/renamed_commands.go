@@ -81,8 +81,8 @@ func listCreators(whole *model.Manifest, sums []string) (ids []string) {
 	sums = slices.Clone(sums)
 	for _, n := range whole.Order {
 		r := &whole.Resources[n]
-		creates := r.Footprint.Creates
-		if _, lacksFact := r.Spec.(*model.Waiting); lacksFact || creates == nil || r.Off != "" {
+		creates := r.Creates()
+		if _, lacksFact := r.Spec.(*model.Waiting); lacksFact || creates == nil || r.Off != nil {
 			continue
 		}
 		for _, path := range creates.List() {

@@ -107,7 +107,7 @@ func (g *Guest) findUses(root string) (uses Uses) {
 		}
 	}
 	for _, copied := range result.Manifest.Resources {
-		add(&uses.Sources, copied.Spec.About().Sources...)
+		add(&uses.Sources, copied.Spec.About().Files.Sources...)
 	}
 	for _, read := range paths.Inputs {
 		add(&uses.Others, read.Path)

@@ -47,7 +47,7 @@ type Inspection struct {
 
 // MayRun reports whether a host may run r. A task runs only if --only selects it.
 func (in *Inspection) MayRun(r *model.Resource) bool {
-	if r.Footprint.IsRecipe && r.OnRequest && !in.selected[r.ID()] {
+	if r.IsTask() && r.OnRequest && !in.selected[r.ID()] {
 		return false
 	}
 	return !r.IsDisabled() && in.FindDelegated(r.ID()) == nil
@@ -213,13 +213,13 @@ func (i *inspector) findInputs(inputs []Input) {
 
 // addInputsOf records the project files that a resource or health check reads.
 func (i *inspector) addInputsOf(spec model.Spec, id string, pos model.Pos) {
-	for _, path := range spec.About().Inputs {
+	for _, path := range spec.About().Files.Inputs {
 		path, isLocal := Local(path)
 		if !isLocal {
 			continue
 		}
 		i.Named = append(i.Named, path)
-		if isSeed(path) && slices.Contains(spec.About().Sources, elsewhere+path) {
+		if isSeed(path) && slices.Contains(spec.About().Files.Sources, elsewhere+path) {
 			i.Seeds = append(i.Seeds, path)
 		}
 		if name, fate := i.Find(path); fate.IsNeverSent() {
@@ -264,7 +264,7 @@ func (s *Site) listPruningTypes() (folders []string) {
 // IsGenerated reports whether a command has the local file or directory under `generates`. in.Manifest must not be nil.
 func (in *Inspection) IsGenerated(path string) bool {
 	for n := range in.Manifest.Resources {
-		if outputs := in.Manifest.Resources[n].Footprint.Generates; outputs.Contains(elsewhere+path, false) || outputs.Contains(elsewhere+path, true) {
+		if outputs := in.Manifest.Resources[n].Generates(); outputs.Contains(elsewhere+path, false) || outputs.Contains(elsewhere+path, true) {
 			return true
 		}
 	}

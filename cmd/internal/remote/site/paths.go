@@ -52,18 +52,19 @@ func (p *Paths) note(b *model.Body) {
 		return
 	}
 	task := ""
-	if b.IsRecipe && b.Has("on_request") {
+	if b.IsTask && b.Has("on_request") {
 		task = b.Ref.String()
 	}
-	for _, read := range b.Reads {
+	for _, read := range b.Objects.Reads {
 		if read.By == model.ByInputs {
 			p.Inputs = append(p.Inputs, Input{read, task})
 		}
 	}
-	for _, claim := range b.Claims {
+	for _, claim := range b.PathClaims {
 		p.Managed = append(p.Managed, claim.Path)
 	}
-	if outputs := b.Footprint.Generates; outputs != nil {
+	if b.Exec != nil && b.Exec.Generates != nil {
+		outputs := b.Exec.Generates
 		for _, pattern := range outputs.Include {
 			p.Managed = append(p.Managed, pattern.Base)
 		}

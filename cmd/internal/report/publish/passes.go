@@ -25,7 +25,7 @@ func (p Progress) Watch(resources []model.Resource, done map[string]model.Result
 		published: make([]bool, len(resources)), hasLines: make([]bool, len(resources)),
 	}
 	for n := range resources {
-		p.EnvironSecrets.Add(redact.ListEnvironSecrets(resources[n].Spec.About().Environ)...)
+		p.EnvironSecrets.Add(redact.ListEnvironSecrets(resources[n].Spec.About().Shown.Environ)...)
 	}
 	if before.published == nil {
 		p.run.Manifest = m

@@ -11,7 +11,7 @@ import (
 )
 
 func changeGate(path, account string) undo.Change {
-	return undo.Change{Subject: model.Subject{Object: model.PathObject(path), IsGate: true, Account: account}, Owners: []string{"file#it"}}
+	return undo.Change{Subject: model.UndoTarget{Object: model.PathObject(path), IsGate: true, Account: account}, Owners: []string{"file#it"}}
 }
 
 var (
@@ -19,8 +19,8 @@ var (
 	sshdFile  = changeGate("/etc/ssh/sshd_config", "")
 	sudoers   = changeGate("/etc/sudoers.d/ana", "")
 	keysOfAna = changeGate("/home/ana/.ssh/authorized_keys", "ana")
-	motd      = undo.Change{Subject: model.Subject{Object: model.PathObject("/etc/motd")}}
-	command   = undo.Change{Subject: model.Subject{Object: model.Object{Kind: model.ObjectCommand, Name: "exec#it"}, IsGate: true}}
+	motd      = undo.Change{Subject: model.UndoTarget{Object: model.PathObject("/etc/motd")}}
+	command   = undo.Change{Subject: model.UndoTarget{Object: model.Object{Kind: model.ObjectCommand, Name: "exec#it"}, IsGate: true}}
 )
 
 func TestWhatAnAutomaticUndoKeeps(t *testing.T) {
@@ -72,7 +72,7 @@ func TestWhatCountsAsAccess(t *testing.T) {
 		return c
 	}
 	object := func(kind, name string, wasAbsent bool) undo.Change {
-		return undo.Change{Subject: model.Subject{Object: model.Object{Kind: kind, Name: name}, IsGate: true}, WasAbsent: wasAbsent}
+		return undo.Change{Subject: model.UndoTarget{Object: model.Object{Kind: kind, Name: name}, IsGate: true}, WasAbsent: wasAbsent}
 	}
 	for _, c := range []struct {
 		name   string
@@ -86,7 +86,7 @@ func TestWhatCountsAsAccess(t *testing.T) {
 		{"the removal of sudo", object(model.ObjectPackage, "sudo", false), false},
 		{"AllowGroups", withRule(model.Grant{Program: "sshd", Rule: " AllowGroups ops"}), true},
 		{"DenyUsers", withRule(model.Grant{Program: "sshd", User: "ben", Rule: "ben DenyUsers", Denies: true}), true},
-		{"a database's password or privilege", undo.Change{Subject: model.Subject{Revokes: true}}, true},
+		{"a database's password or privilege", undo.Change{Subject: model.UndoTarget{Revokes: true}}, true},
 		{"the port of sshd", withRule(model.Grant{Program: "sshd", Rule: " Port 2"}), false},
 		{"the firewall", firewall, false},
 		{"a command", command, false},
@@ -98,9 +98,9 @@ func TestWhatCountsAsAccess(t *testing.T) {
 }
 
 func TestASecretFileStaysOnlyWithADatabasePassword(t *testing.T) {
-	file := undo.Change{Subject: model.Subject{Object: model.PathObject("/srv/env"), HasSecret: true}}
+	file := undo.Change{Subject: model.UndoTarget{Object: model.PathObject("/srv/env"), HasSecret: true}}
 	for _, isPassword := range []bool{true, false} {
-		role := undo.Change{Subject: model.Subject{Revokes: true, HasSecret: isPassword}}
+		role := undo.Change{Subject: model.UndoTarget{Revokes: true, HasSecret: isPassword}}
 		input := undo.LoginPolicyInput{Order: undo.Order{KeepsAccess: true}, Changes: []undo.Change{file, role}}
 		expect(t, "the file is kept", lockout.RuleOnUndo(input).Changes[0].KeepReason != "", isPassword)
 	}

@@ -56,7 +56,10 @@ var (
 	ana       = listAdmins("ana")
 	anaAndBen = listAdmins("ana ben")
 
-	service = model.Resource{Ref: model.Ref{Type: "service", Name: "ssh"}, Objects: []model.Claim{{Object: model.UnitObject("ssh.service")}}}
+	service = model.Resource{
+		Ref:     model.Ref{Type: "service", Name: "ssh"},
+		Objects: model.Objects{Claims: []model.Claim{{Object: model.UnitObject("ssh.service")}}},
+	}
 )
 
 func listAdmins(names string) *model.Access { return &model.Access{Admins: strings.Fields(names)} }
@@ -180,8 +183,8 @@ func (s *server) openRecord() {
 	records := undo.Locate(s.state)
 	open, err := records.FindOpen()
 	must(s.t, err)
-	describe := func(context.Context, model.Subject, string) (model.Description, error) {
-		return model.Description{}, nil
+	describe := func(context.Context, model.UndoTarget, string) (model.Snapshot, error) {
+		return model.Snapshot{}, nil
 	}
 	s.run.Recorder = &undo.Recorder{
 		Store: records, Run: s.run.Report().Run, ReadHold: s.state.ReadHold,

@@ -44,7 +44,7 @@ func (p *Policy) listSSHD(isChosen func(id string) bool) (ids []string) {
 	whole := p.run.Project.Whole
 	for i := range whole.Resources {
 		r := &whole.Resources[i]
-		if slices.ContainsFunc(r.Objects, isUnitOfSSHD) && isChosen(r.ID()) {
+		if slices.ContainsFunc(r.Objects.Claims, isUnitOfSSHD) && isChosen(r.ID()) {
 			ids = append(ids, r.ID())
 		}
 	}

@@ -67,7 +67,7 @@ func (p *Records) shareCondition(warnedID, id string) bool {
 	if own.Pos == warned.Pos {
 		return true
 	}
-	return warned.Off != "" && own.OffBy == warned.OffBy
+	return warned.Off != nil && own.OffCause() == warned.OffCause()
 }
 
 // compareFiles updates the history with the input files that have content now, and those that became empty since the last

@@ -18,9 +18,9 @@ func (p *Records) reviewAdopted(c *model.Creation) *model.Creation {
 	switch {
 	case mover == nil && p.unrecorded()[c.Kind]: // the resource may have been renamed
 		return p.markOrphaned(c, &Leftover{})
-	case mover == nil || mover.Keep:
+	case mover == nil || mover.Prune.Keep:
 		return Dropped(c)
-	case len(mover.Objects) == 0: // it depends on an unread fact
+	case len(mover.Objects.Claims) == 0: // it depends on an unread fact
 		return c
 	}
 	return p.markOrphaned(c, &Leftover{HasMoved: true})
@@ -35,8 +35,8 @@ func listUnrecordedKinds(m *model.Manifest, creations []*model.Creation) map[str
 	kinds := map[string]bool{}
 	for i := range m.Resources {
 		r := &m.Resources[i]
-		for _, c := range r.Objects {
-			if c.Role == model.RoleOwns && !recorded[c.Object] && !r.Keep {
+		for _, c := range r.Objects.Claims {
+			if c.Relation == model.ClaimOwns && !recorded[c.Object] && !r.Prune.Keep {
 				kinds[c.Kind] = true
 			}
 		}

@@ -17,12 +17,12 @@ const listHeader = "settle objects 1\x00"
 // nil if there are none.
 func ListClaims(m *model.Manifest, sum model.KeyedSum, redact func(string) string) (text []byte) {
 	for i := range m.Resources {
-		for _, c := range m.Resources[i].Objects {
+		for _, c := range m.Resources[i].Objects.Claims {
 			if text == nil {
 				text = make([]byte, 0, 128*(len(m.Resources)-i))
 				text = append(text, listHeader+m.Identity+"\x00"...)
 			}
-			text = append(text, '0'+byte(c.Role))
+			text = append(text, '0'+byte(c.Relation))
 			for _, field := range [...]string{c.Kind, storedPart(c.Part, sum), redact(storedName(c.Object, sum))} {
 				text = append(text, field...)
 				text = append(text, 0)
@@ -76,7 +76,7 @@ func SharesNoObjects(name string, own []byte, others [][]byte) bool {
 func IsKindClaimed(lists [][]byte, kind string) bool {
 	for _, list := range lists {
 		for c := range readClaims(list) {
-			if c.Role == model.RoleOwns && c.Kind == kind {
+			if c.Relation == model.ClaimOwns && c.Kind == kind {
 				return true
 			}
 		}
@@ -88,7 +88,7 @@ func IsKindClaimed(lists [][]byte, kind string) bool {
 func listOwned(text []byte) map[[3]string]bool {
 	claims := map[[3]string]bool{}
 	for c := range readClaims(text) {
-		if c.Role == model.RoleOwns {
+		if c.Relation == model.ClaimOwns {
 			claims[[3]string{c.Kind, c.Part, c.Name}] = true
 		}
 	}
@@ -112,7 +112,7 @@ func readClaims(text []byte) iter.Seq[*model.Claim] {
 		}
 		for rest := strings.Split(list, "\x00")[1:]; len(rest) >= 3 && rest[0] != ""; rest = rest[3:] {
 			roleAndKind, part, name := rest[0], rest[1], rest[2]
-			if !yield(&model.Claim{Object: model.Object{Kind: roleAndKind[1:], Name: name}, Part: part, Role: model.Role(roleAndKind[0] - '0')}) {
+			if !yield(&model.Claim{Object: model.Object{Kind: roleAndKind[1:], Name: name}, Part: part, Relation: model.ClaimKind(roleAndKind[0] - '0')}) {
 				return
 			}
 		}

@@ -21,10 +21,10 @@ func (p *Records) hasSecret(name string) bool { return p.Options.Redact(name) !=
 // m.
 func (p *Records) ownedBy(c model.Creation, r *model.Resource, m *model.Manifest) *model.Creation {
 	c.ID = r.ID()
-	c.Backup = r.Backup
+	c.Backup = r.Prune.Backup
 	c.Subscribers = r.Subscribers
-	c.Instances = r.Instances
-	c.Separate = p.selectSeparate(r.Instances)
+	c.Instances = r.Origin.Instances
+	c.Separate = p.selectSeparate(r.Origin.Instances)
 	c.Dependents = p.dependents()[c.ID]
 	c.Restarts = p.restarts()[c.ID]
 	c.Settings = p.listSettingDigestsOf(r)
@@ -61,7 +61,7 @@ func (p *Records) selectSeparate(instances []string) (ids []string) {
 
 // listSettingDigestsOf returns the NAME=DIGEST pairs of the external values that r's objects depend on.
 func (p *Records) listSettingDigestsOf(r *model.Resource) (stamps []string) {
-	for _, name := range r.Settings {
+	for _, name := range r.Prune.Settings {
 		stamps = append(stamps, p.stamps()[name])
 	}
 	if origin, ok := p.stamps()[originSetting]; ok {
@@ -73,7 +73,7 @@ func (p *Records) listSettingDigestsOf(r *model.Resource) (stamps []string) {
 // listDependencies returns the ids of r's dependencies that have objects.
 func listDependencies(r *model.Resource, m *model.Manifest) (ids []string) {
 	for _, e := range r.Upstream {
-		if on := &m.Resources[e.On]; len(on.Objects) > 0 {
+		if on := &m.Resources[e.On]; len(on.Objects.Claims) > 0 {
 			ids = append(ids, on.ID())
 		}
 	}

@@ -69,7 +69,7 @@ func (p *Records) reportsPreexisting() bool {
 // hasKeepOrOwn reports whether resource id sets `keep` or `own`.
 func (p *Records) hasKeepOrOwn(id string) bool {
 	r := p.declared()[id]
-	return r != nil && (r.Keep || r.Own)
+	return r != nil && (r.Prune.Keep || r.Prune.Own)
 }
 
 func (p *Records) isDeclared(c *model.Creation) bool {

@@ -147,45 +147,45 @@ func beside(resources ...model.Resource) change {
 
 func resource(id string, claims ...model.Claim) model.Resource {
 	ref, _ := model.ParseRef(id)
-	return model.Resource{Ref: ref, Pos: model.Pos{File: id}, Objects: claims, Spec: spec{}}
+	return model.Resource{Ref: ref, Pos: model.Pos{File: id}, Spec: spec{}, Objects: model.Objects{Claims: claims}}
 }
 
-func claim(role model.Role, o model.Object, part string) model.Claim {
-	return model.Claim{Object: o, Part: part, Role: role}
+func claim(role model.ClaimKind, o model.Object, part string) model.Claim {
+	return model.Claim{Object: o, Part: part, Relation: role}
 }
 
-func owns(o model.Object) model.Claim  { return claim(model.RoleOwns, o, model.Whole) }
-func needs(o model.Object) model.Claim { return claim(model.RoleNeeds, o, model.Whole) }
+func owns(o model.Object) model.Claim  { return claim(model.ClaimOwns, o, model.Whole) }
+func needs(o model.Object) model.Claim { return claim(model.ClaimNeeds, o, model.Whole) }
 
 var at = model.PathObject
 
 func file(name, path string, more ...model.Claim) model.Resource {
 	r := resource("file#"+name, append([]model.Claim{owns(at(path))}, more...)...)
-	r.Footprint.Leaf = true
+	r.Path = &model.Path{IsLeaf: true}
 	return r
 }
 
 func directory(name, path string) model.Resource {
-	r := resource("file#"+name, claim(model.RoleOwns, at(path), model.PartAttributes))
-	r.Footprint.Directory = true
+	r := resource("file#"+name, claim(model.ClaimOwns, at(path), model.PartAttributes))
+	r.Path = &model.Path{IsDirectory: true}
 	return r
 }
 
 func purged(name, path string) model.Resource {
 	r := directory(name, path)
-	r.Footprint.Purge = spec{}
+	r.Path.Purge = spec{}
 	return r
 }
 
 // tree is a directory that is filled with copies.
 func tree(id, path string, copies ...string) model.Resource {
-	r := resource(id, claim(model.RoleFills, at(path), model.Whole))
+	r := resource(id, claim(model.ClaimFills, at(path), model.Whole))
 	r.Spec = spec{keeps: copies}
 	return r
 }
 
 func line(name, path, key string) model.Resource {
-	return resource("line#"+name, claim(model.RoleOwns, at(path), model.Piece(key)))
+	return resource("line#"+name, claim(model.ClaimOwns, at(path), model.Piece(key)))
 }
 
 func user(name string, more ...model.Claim) model.Resource {
@@ -207,24 +207,24 @@ func with[T any](v T, edit func(*T)) T {
 }
 
 func kept(r model.Resource) model.Resource {
-	r.Keep = true
+	r.Prune.Keep = true
 	return r
 }
 
 func using(r model.Resource, settings ...string) model.Resource {
-	r.Settings = settings
+	r.Prune.Settings = settings
 	return r
 }
 
 func off(r model.Resource, when string) model.Resource {
-	r.Off, r.OffBy = "skipped (when): "+when, model.OffCause{Property: "when", Condition: when}
-	r.Objects, r.OffObjects = nil, r.Objects
+	r.Off = &model.Off{Reason: "skipped (when): " + when, Cause: model.OffCause{Property: "when", Condition: when}}
+	r.Objects.Claims, r.Off.Claims = nil, r.Objects.Claims
 	return r
 }
 
 func offByEnv(r model.Resource) model.Resource {
 	r = off(r, `env.CI == ""`)
-	r.OffBy.NamesEnv = true
+	r.Off.Cause.NamesEnv = true
 	return r
 }
 

@@ -13,7 +13,7 @@ import (
 
 func (p *Records) isOffWithKeep(id string) bool {
 	r := p.off()[id]
-	return r != nil && r.Keep
+	return r != nil && r.Prune.Keep
 }
 
 // listAboveKept returns the ancestor directories of all paths declared with `keep: true`.
@@ -21,8 +21,8 @@ func listAboveKept(m *model.Manifest) map[string]bool {
 	dirs := map[string]bool{}
 	for i := range m.Resources {
 		r := &m.Resources[i]
-		for _, c := range r.Objects {
-			if !r.Keep || c.Kind != model.ObjectPath {
+		for _, c := range r.Objects.Claims {
+			if !r.Prune.Keep || c.Kind != model.ObjectPath {
 				continue
 			}
 			for dir := path.Dir(c.Name); len(dir) > 1; dir = path.Dir(dir) {
@@ -39,15 +39,15 @@ func (p *Records) listMissingKept() (missing []*model.Creation) {
 	m := p.Options.Whole
 	recorded := sync.OnceValue(p.listRecordedKept)
 	hasPurge := sync.OnceValue(func() bool {
-		return slices.ContainsFunc(m.Resources, func(r model.Resource) bool { return r.Footprint.Purge != nil })
+		return slices.ContainsFunc(m.Resources, func(r model.Resource) bool { return r.Purge() != nil })
 	})
 	for i := range m.Resources {
 		r := &m.Resources[i]
-		if !r.Keep || (!r.Footprint.Directory && !hasPurge()) {
+		if !r.Prune.Keep || (!r.IsDirectory() && !hasPurge()) {
 			continue
 		}
-		for j := range r.Objects {
-			c := &r.Objects[j]
+		for j := range r.Objects.Claims {
+			c := &r.Objects.Claims[j]
 			if !ownsEntry(c) || recorded()[c.Object] || p.hasSecret(c.Name) {
 				continue
 			}
@@ -78,7 +78,7 @@ func ownsEntry(c *model.Claim) bool {
 func (p *Records) reviewKept(c *model.Creation, owner claimant, isOwned bool) *model.Creation {
 	var isValid bool
 	if isOwned {
-		isValid = owner.resource.Keep && owner.resource.ID() == c.ID
+		isValid = owner.resource.Prune.Keep && owner.resource.ID() == c.ID
 	} else {
 		isValid = p.declared()[c.ID] == nil && p.Options.Exists(c.Name)
 	}

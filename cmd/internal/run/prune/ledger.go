@@ -42,7 +42,7 @@ type Intent struct {
 }
 
 // isUnrecorded reports whether r can never have ownership records.
-func isUnrecorded(r *model.Resource) bool { return len(r.Objects) == 0 && !r.Removal }
+func isUnrecorded(r *model.Resource) bool { return len(r.Objects.Claims) == 0 && !r.Removal }
 
 // Confirm updates the ownership records of a resource that needs no change.
 func (l *Ledger) Confirm(r *model.Resource, traces []model.Trace) error {
@@ -237,7 +237,7 @@ func (l *Ledger) intendForOthers(shared *model.SharedWork) (intended []*model.Cr
 	for i := range l.walked.Resources {
 		r := &l.walked.Resources[i]
 		traces := shared.Traces[r.ID()]
-		if len(traces) == 0 || r.Keep || r.Removal {
+		if len(traces) == 0 || r.Prune.Keep || r.Removal {
 			continue
 		}
 		next, replaced := l.intend(r, traces)

@@ -9,7 +9,7 @@ import (
 
 func TestLeftoverKnowsWhyItsResourceIsOff(t *testing.T) {
 	r := off(file("old", "/srv/old"), "false")
-	if l := prune.Review(options(declared{r}, recorded{old})).Leftovers[0]; l.OffBy != r.OffBy {
+	if l := prune.Review(options(declared{r}, recorded{old})).Leftovers[0]; l.OffBy != r.OffCause() {
 		t.Errorf("got %+v", l.OffBy)
 	}
 }

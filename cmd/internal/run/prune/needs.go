@@ -84,11 +84,11 @@ func (p *Records) listAllClaims() *owners {
 	all := newOwners(m, p.Options.Sum)
 	for i := range m.Resources {
 		r := &m.Resources[i]
-		if r.Off != "" {
+		if r.Off != nil {
 			continue
 		}
-		for _, source := range r.Spec.About().Sources {
-			need := &model.Claim{Object: model.PathObject(path.Clean(source)), Role: model.RoleNeeds}
+		for _, source := range r.Spec.About().Files.Sources {
+			need := &model.Claim{Object: model.PathObject(path.Clean(source)), Relation: model.ClaimNeeds}
 			all.add(claimant{Claim: need, resource: r})
 		}
 	}

@@ -34,7 +34,7 @@ func (p *Records) reviewOwn(c *model.Creation, owner claimant) *model.Creation {
 		return c
 	}
 	r := cmp.Or(owner.resource, p.off()[c.ID])
-	if r == nil || r.Own {
+	if r == nil || r.Prune.Own {
 		return c
 	}
 	if c.Found && c.Kind != model.ObjectUnit { // a unit's record is kept, as its baseline
@@ -57,10 +57,10 @@ func (p *Records) ListNewlyOwned() map[string]string {
 	paths := map[string]string{}
 	for i := range p.Options.Whole.Resources {
 		r := &p.Options.Whole.Resources[i]
-		if !r.Own || r.Keep || r.Footprint.Directory {
+		if !r.Prune.Own || r.Prune.Keep || r.IsDirectory() {
 			continue
 		}
-		for _, c := range r.Objects {
+		for _, c := range r.Objects.Claims {
 			if c.Part == model.PartAttributes && !p.prunable()[model.CreationKey{Object: c.Object}] {
 				paths[r.ID()] = c.Name
 			}

@@ -8,7 +8,7 @@ import (
 )
 
 func owning(r model.Resource) model.Resource {
-	r.Own = true
+	r.Prune.Own = true
 	return r
 }
 

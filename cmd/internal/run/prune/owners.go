@@ -33,7 +33,7 @@ func (a claimant) isOfType(typ string) bool { return a.resource != nil && a.reso
 
 // makesParents reports whether the claim owns a path whose missing parent directories its resource creates.
 func (a claimant) makesParents() bool {
-	return a.resource != nil && a.resource.Footprint.Parents && a.IsExclusive()
+	return a.resource != nil && a.resource.CreatesParents() && a.IsExclusive()
 }
 
 // editsOnly reports whether the claim covers only a line or block, while c records the whole content. The content is then
@@ -45,7 +45,7 @@ func (a claimant) editsOnly(c *model.Creation) bool {
 // mayOwn reports whether the claim counts as declaring c's object. typ is the type that created c.
 func (a claimant) mayOwn(c *model.Creation, typ string) bool {
 	part := c.Key().Part
-	if a.Role == model.RoleNeeds || !model.Overlap(a.Part, part) || a.editsOnly(c) {
+	if a.Relation == model.ClaimNeeds || !model.Overlap(a.Part, part) || a.editsOnly(c) {
 		return false
 	}
 	if a.IsExclusive() {
@@ -62,18 +62,18 @@ func (a claimant) keeps(c *model.Creation, typ string) bool {
 
 // needsOtherFileType reports whether the claim needs a directory where c records a file or symlink, or vice versa.
 func (a claimant) needsOtherFileType(c *model.Creation) bool {
-	f := &a.resource.Footprint
-	if !f.Directory && !f.Leaf { // the resource accepts either kind
+	f := a.resource.Path
+	if f == nil || !f.IsDirectory && !f.IsLeaf { // the resource accepts either kind
 		return false
 	}
-	if f.Replaces || a.Role == model.RoleFills { // the resource replaces the old path itself
+	if f.Replaces || a.Relation == model.ClaimFills { // the resource replaces the old path itself
 		return false
 	}
 	if c.IsForeign() || len(c.Proofs) == 0 || model.IsPiece(c.Part) { // settle cannot remove the old path
 		return false
 	}
 	wasDirectory := c.Proofs[len(c.Proofs)-1] == model.ProofOfDirectory
-	return f.Directory != wasDirectory
+	return f.IsDirectory != wasDirectory
 }
 
 // choosePart returns the new Part for record c, now that this claim owns it.
@@ -81,7 +81,7 @@ func (a claimant) choosePart(c *model.Creation) string {
 	switch {
 	case model.IsPiece(c.Part):
 		return a.Part // a line's key changes when its `match` is edited
-	case a.Role == model.RoleFills && a.Object != c.Object:
+	case a.Relation == model.ClaimFills && a.Object != c.Object:
 		return model.PartCopy
 	}
 	return c.Part
@@ -99,8 +99,8 @@ func newOwners(m *model.Manifest, sum model.KeyedSum) *owners {
 	t := &owners{sum: sum, byObject: make(map[model.Object][]claimant, len(m.Resources))}
 	for i := range m.Resources {
 		r := &m.Resources[i]
-		for j := range r.Objects {
-			t.add(claimant{Claim: &r.Objects[j], resource: r})
+		for j := range r.Objects.Claims {
+			t.add(claimant{Claim: &r.Objects.Claims[j], resource: r})
 		}
 	}
 	return t
@@ -115,7 +115,7 @@ func (t *owners) add(a claimant) {
 	if a.Kind == model.ObjectText && a.resource != nil {
 		return // text claims matter only to other manifests
 	}
-	if a.Role == model.RoleFills {
+	if a.Relation == model.ClaimFills {
 		t.trees = append(t.trees, a.Name)
 	}
 	list := t.byObject[a.Object]
@@ -167,7 +167,7 @@ func (t *owners) findEditor(c *model.Creation, typ string) (claimant, bool) {
 func (t *owners) findTree(c *model.Creation, typ string) (claimant, bool) {
 	for dir := path.Dir(c.Name); len(dir) > 1; dir = path.Dir(dir) {
 		for _, a := range t.byObject[model.PathObject(dir)] {
-			if a.Role == model.RoleFills && a.keeps(c, typ) {
+			if a.Relation == model.ClaimFills && a.keeps(c, typ) {
 				return a, true
 			}
 		}

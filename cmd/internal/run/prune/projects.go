@@ -85,7 +85,7 @@ func (p *Records) listCheckouts() map[string]bool {
 		}
 	}
 	hasNew := slices.ContainsFunc(p.Options.Whole.Resources, func(r model.Resource) bool {
-		return r.Off == "" && !p.HasSucceeded(&r)
+		return r.Off == nil && !p.HasSucceeded(&r)
 	})
 	checkouts := map[string]bool{}
 	for origin, n := range owned {

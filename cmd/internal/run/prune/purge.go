@@ -30,7 +30,7 @@ func (p *Records) nameTreeAbove(name, exceptType string) string {
 	for _, start := range []string{parent, p.Options.EvalSymlinks(parent)} {
 		for dir := start; len(dir) > 1; dir = path.Dir(dir) {
 			for _, claim := range p.all.byObject[model.PathObject(dir)] {
-				if claim.Role == model.RoleFills && !claim.isOfType(exceptType) {
+				if claim.Relation == model.ClaimFills && !claim.isOfType(exceptType) {
 					return claim.String()
 				}
 			}
@@ -65,10 +65,10 @@ func (p *Records) listSpared() map[string]string {
 	}
 	for i := range p.Options.Whole.Resources {
 		r := &p.Options.Whole.Resources[i]
-		if len(r.OffObjects) == 0 || !p.sparesOff(r) {
+		if len(r.OffClaims()) == 0 || !p.sparesOff(r) {
 			continue
 		}
-		for _, c := range r.OffObjects {
+		for _, c := range r.OffClaims() {
 			spare(c.Object, r.ID())
 		}
 	}
@@ -88,5 +88,5 @@ func (p *Records) sparesRecord(c *model.Creation) bool {
 // sparesOff reports whether a purge must skip the paths of the disabled resource r: it has `keep: true`, or the environment
 // or a fact may enable it again.
 func (p *Records) sparesOff(r *model.Resource) bool {
-	return r.Keep || p.dependsOnEnv(r, nil) || slices.ContainsFunc(r.Settings, isDeclaredFact)
+	return r.Prune.Keep || p.dependsOnEnv(r, nil) || slices.ContainsFunc(r.Prune.Settings, isDeclaredFact)
 }

@@ -110,7 +110,7 @@ func Review(opts Options) *Records {
 	p.compareFiles()
 	for _, l := range p.Leftovers {
 		if r := p.off()[l.ID]; r != nil {
-			l.OffBy = r.OffBy
+			l.OffBy = r.OffCause()
 		}
 		p.decideStay(l)
 	}
@@ -165,7 +165,7 @@ func (p *Records) replace(stored, next *model.Creation) {
 func indexResources(m *model.Manifest, isOff bool) map[string]*model.Resource {
 	byID := map[string]*model.Resource{}
 	for i := range m.Resources {
-		if r := &m.Resources[i]; (r.Off != "") == isOff {
+		if r := &m.Resources[i]; (r.Off != nil) == isOff {
 			byID[r.ID()] = r
 			byID[r.AliasID()] = r
 		}

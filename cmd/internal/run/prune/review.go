@@ -38,7 +38,7 @@ func (p *Records) reviewOwned(c *model.Creation, owner claimant) *model.Creation
 	switch {
 	case p.Options.Prune && owner.needsOtherFileType(c):
 		return p.markOrphaned(c, &Leftover{IsInTheWay: true})
-	case owner.resource.Keep:
+	case owner.resource.Prune.Keep:
 		return Dropped(c)
 	case owner.isOfType(ref.Type):
 		next := p.ownedBy(*c, owner.resource, p.Options.Whole)
@@ -68,7 +68,7 @@ func (p *Records) reviewUnowned(c *model.Creation) *model.Creation {
 	if c.IsForeign() && c.Kind == model.ObjectPath {
 		mover = p.declared()[c.ID]
 	}
-	if mover != nil && mover.Keep {
+	if mover != nil && mover.Prune.Keep {
 		return Dropped(c)
 	}
 	return p.markOrphaned(c, &Leftover{HasMoved: mover != nil})

@@ -59,7 +59,7 @@ func testReviews(t *testing.T, cases []reviewCase) {
 func TestReviewOfFiles(t *testing.T) {
 	same := declared{file("old", "/srv/old")}
 	parent := part(madeDirectory("old", "/srv"), model.PartParent)
-	replaces := with(directory("old", "/srv/old"), func(r *model.Resource) { r.Footprint.Replaces = true })
+	replaces := with(directory("old", "/srv/old"), func(r *model.Resource) { r.Path.Replaces = true })
 	const leaves = "file#old /srv/old left at 100"
 	testReviews(t, []reviewCase{
 		{name: "a converged run writes nothing", declared: same, recorded: recorded{old}},
@@ -83,11 +83,11 @@ func TestReviewOfFiles(t *testing.T) {
 		},
 		{
 			name:     "another type that may create the path does not own it",
-			declared: declared{user("ann", claim(model.RoleProvides, at("/srv/old"), model.Whole))}, recorded: recorded{old}, writes: leaves, left: "/srv/old",
+			declared: declared{user("ann", claim(model.ClaimProvides, at("/srv/old"), model.Whole))}, recorded: recorded{old}, writes: leaves, left: "/srv/old",
 		},
 		{
 			name:     "a user still owns the group that it has brought along",
-			declared: declared{user("ann", claim(model.RoleProvides, model.GroupObject("ann"), model.Whole))},
+			declared: declared{user("ann", claim(model.ClaimProvides, model.GroupObject("ann"), model.Whole))},
 			recorded: recorded{made("user#ann", model.GroupObject("ann"))},
 		},
 		{
@@ -137,7 +137,7 @@ func TestReviewOfCopiesAndLines(t *testing.T) {
 		{name: "the source still has the copy", declared: declared{tree("file#tree", "/srv/t", "/srv/t/sub/a")}, recorded: recorded{copied}},
 		{
 			name: "a tree is a directory, and its copy is not in its way", recorded: recorded{copied},
-			declared: declared{with(tree("file#tree", "/srv/t", "/srv/t/sub/a"), func(r *model.Resource) { r.Footprint.Directory = true })},
+			declared: declared{with(tree("file#tree", "/srv/t", "/srv/t/sub/a"), func(r *model.Resource) { r.Path = &model.Path{IsDirectory: true} })},
 		},
 		{name: "the directory of a tree is no copy", declared: declared{tree("file#tree", "/srv/t")}, recorded: recorded{madeDirectory("tree", "/srv/t")}},
 		{name: "the source has lost the copy", declared: declared{tree("file#tree", "/srv/t")}, recorded: recorded{copied}, writes: copyLeaves, left: "/srv/t/sub/a"},
@@ -236,7 +236,7 @@ func TestReviewOfOtherKinds(t *testing.T) {
 // A removal needs these details when the resource is not there to ask.
 func TestRecordFollowsItsResource(t *testing.T) {
 	conf := using(file("conf", "/srv/conf"), "var.site")
-	conf.Backup, conf.Subscribers, conf.Instances = true, []string{"service#web"}, []string{"site#shop"}
+	conf.Prune.Backup, conf.Subscribers, conf.Origin.Instances = true, []string{"service#web"}, []string{"site#shop"}
 	conf.Upstream = []model.Edge{{On: 1}, {On: 2}}
 	depends := func(r model.Resource, e model.Edge) model.Resource {
 		r.Upstream = []model.Edge{e}
@@ -254,7 +254,7 @@ func TestRecordFollowsItsResource(t *testing.T) {
 		with(service("reloaded"), func(r *model.Resource) { r.Restarts = map[string]bool{"file#conf": false} }),
 	}
 	want := madeFile("conf", "/srv/conf", stamp("var.site", "given"), originStamp("first"))
-	want.Backup, want.Subscribers, want.Instances = true, conf.Subscribers, conf.Instances
+	want.Backup, want.Subscribers, want.Instances = true, conf.Subscribers, conf.Origin.Instances
 	want.After, want.Dependents, want.Restarts = []string{"user#ann"}, []string{"exec#test", "service#reader"}, []string{"service#web"}
 	for name, edit := range map[string]func(*model.Creation){
 		"backup":      func(c *model.Creation) { c.Backup = false },

@@ -12,12 +12,12 @@ const CommandType = "exec"
 // IsCommandOrService reports whether r is an enabled command or service. Such a resource may read any file in the same directory as
 // the files it depends on.
 func IsCommandOrService(r *model.Resource) bool {
-	return r.Off == "" && (r.Type == CommandType || OwnsKind(r, model.ObjectUnit))
+	return r.Off == nil && (r.Type == CommandType || OwnsKind(r, model.ObjectUnit))
 }
 
 // OwnsKind reports whether r owns or provides an object of the given kind.
 func OwnsKind(r *model.Resource, kind string) bool {
-	return slices.ContainsFunc(r.Objects, func(c model.Claim) bool { return c.Kind == kind && c.Role != model.RoleNeeds })
+	return slices.ContainsFunc(r.Objects.Claims, func(c model.Claim) bool { return c.Kind == kind && c.Relation != model.ClaimNeeds })
 }
 
 // listDependents maps each resource id to the commands and services that require it.
@@ -30,7 +30,7 @@ func listDependents(m *model.Manifest) map[string][]string {
 		}
 		id := r.ID()
 		for _, e := range r.Upstream {
-			if on := &m.Resources[e.On]; !e.Refresh && e.By != model.ByType && len(on.Objects) > 0 {
+			if on := &m.Resources[e.On]; !e.Refresh && e.By != model.ByType && len(on.Objects.Claims) > 0 {
 				dependents[on.ID()] = append(dependents[on.ID()], id)
 			}
 		}
@@ -53,8 +53,8 @@ func listRestarts(m *model.Manifest) map[string][]string {
 
 // FindOwnPath returns the first path that a resource owns, or "".
 func FindOwnPath(r *model.Resource) string {
-	for i := range r.Objects {
-		if c := &r.Objects[i]; c.Kind == model.ObjectPath && c.IsExclusive() {
+	for i := range r.Objects.Claims {
+		if c := &r.Objects.Claims[i]; c.Kind == model.ObjectPath && c.IsExclusive() {
 			return c.Name
 		}
 	}
@@ -63,5 +63,5 @@ func FindOwnPath(r *model.Resource) string {
 
 // HasObjects reports whether any resource in m claims an object.
 func HasObjects(m *model.Manifest) bool {
-	return slices.ContainsFunc(m.Resources, func(r model.Resource) bool { return len(r.Objects) > 0 })
+	return slices.ContainsFunc(m.Resources, func(r model.Resource) bool { return len(r.Objects.Claims) > 0 })
 }

@@ -42,7 +42,7 @@ func (p *Records) listStamps() map[string]string {
 func (p *Records) findChangedFact(l *Leftover) Stay {
 	settings := l.Settings
 	if off := p.off()[l.ID]; off != nil {
-		settings = slices.Concat(settings, off.Settings)
+		settings = slices.Concat(settings, off.Prune.Settings)
 	}
 	for _, setting := range settings {
 		if p.isChangedFact(setting, l.Settings) {
@@ -92,10 +92,10 @@ func (p *Records) findEnvCondition(l *Leftover) Stay {
 // dependsOnEnv reports whether an environment variable may be why resource off is disabled. Variables that still have their
 // recorded value do not count.
 func (p *Records) dependsOnEnv(off *model.Resource, recorded []string) bool {
-	if off.OffBy.NamesEnv {
+	if off.OffCause().NamesEnv {
 		return true
 	}
-	return slices.ContainsFunc(off.Settings, func(name string) bool {
+	return slices.ContainsFunc(off.Prune.Settings, func(name string) bool {
 		return isEnv(name) && !slices.Contains(recorded, p.stamps()[name])
 	})
 }

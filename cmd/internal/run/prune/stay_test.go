@@ -260,8 +260,10 @@ func TestStaysAfterAnAccident(t *testing.T) {
 
 func TestStaysWhileItIsNeeded(t *testing.T) {
 	ann, ofAnn := madeUser("ann"), needs(model.UserObject("ann"))
-	copies := with(file("copy", "/srv/copy"), func(r *model.Resource) { r.Spec = spec{about: model.About{Sources: []string{"/srv/./old"}}} })
-	withParents := with(file("new", "/srv/old/new"), func(r *model.Resource) { r.Footprint.Parents = true })
+	copies := with(file("copy", "/srv/copy"), func(r *model.Resource) {
+		r.Spec = spec{about: model.About{Files: model.InputFiles{Sources: []string{"/srv/./old"}}}}
+	})
+	withParents := with(file("new", "/srv/old/new"), func(r *model.Resource) { r.Path.CreatesParents = true })
 	testStays(t, []stayCase{
 		{
 			name: "the owner of a declared file", declared: declared{file("a", "/srv/a", ofAnn)}, recorded: recorded{ann},
@@ -273,7 +275,7 @@ func TestStaysWhileItIsNeeded(t *testing.T) {
 		},
 		{
 			name:     "an owned leaver whose script is still declared",
-			declared: declared{resource("file#job", claim(model.RoleOwns, at("/opt/job"), model.PartAttributes), ofAnn)}, recorded: recorded{owned(found(ann))},
+			declared: declared{resource("file#job", claim(model.ClaimOwns, at("/opt/job"), model.PartAttributes), ofAnn)}, recorded: recorded{owned(found(ann))},
 			want: prune.NeededForHome, id: "file#job", text: "file#job still needs it",
 		},
 		{
@@ -334,7 +336,7 @@ func TestStaysWhileItIsNeeded(t *testing.T) {
 		},
 		{
 			name: "a link stays for a path below it that a resource with parents only reads", recorded: recorded{old}, run: changes{linked("/srv/old", "/data")},
-			declared: declared{with(withParents, func(r *model.Resource) { r.Objects = []model.Claim{needs(at("/srv/old/new"))} })}, want: prune.Needed,
+			declared: declared{with(withParents, func(r *model.Resource) { r.Objects.Claims = []model.Claim{needs(at("/srv/old/new"))} })}, want: prune.Needed,
 		},
 		{
 			name: "a link stays for a path of another manifest", recorded: recorded{old},

@@ -22,9 +22,9 @@ func (l *Ledger) applyTrace(acted *model.Resource, trace model.Trace) (next, las
 		return nil, last
 	case how == model.TraceGone:
 		return Dropped(&c), last
-	case recipient.Keep, l.review.hasSecret(c.Name):
+	case recipient.Prune.Keep, l.review.hasSecret(c.Name):
 		return nil, last
-	case recipient.Own, l.review.findAccess(&c).IsOwnedByDefault():
+	case recipient.Prune.Own, l.review.findAccess(&c).IsOwnedByDefault():
 		return l.own(c, how, last, recipient), last
 	case last == nil && how != model.TraceCreated && l.review.isFoundAccess(&c, recipient):
 		c.Found = true
@@ -68,9 +68,9 @@ func (l *Ledger) findRecipient(acted *model.Resource, trace model.Trace) *model.
 	if !acted.Removal || trace.How != model.TraceCreated {
 		return acted
 	}
-	ownsObject := func(c model.Claim) bool { return c.Object == trace.Object && c.Role == model.RoleOwns }
+	ownsObject := func(c model.Claim) bool { return c.Object == trace.Object && c.Relation == model.ClaimOwns }
 	for i := range l.walked.Resources {
-		if r := &l.walked.Resources[i]; slices.ContainsFunc(r.Objects, ownsObject) {
+		if r := &l.walked.Resources[i]; slices.ContainsFunc(r.Objects.Claims, ownsObject) {
 			return r
 		}
 	}

@@ -55,7 +55,7 @@ func (s *Schedule) AffectsLogins(n int) bool {
 	if r.Type == model.ObjectUser || r.Type == model.ObjectGroup {
 		return true
 	}
-	return slices.ContainsFunc(r.Objects, func(c model.Claim) bool {
-		return c.Role != model.RoleNeeds && IsLoginRelated(c.Object)
+	return slices.ContainsFunc(r.Objects.Claims, func(c model.Claim) bool {
+		return c.Relation != model.ClaimNeeds && IsLoginRelated(c.Object)
 	})
 }

@@ -19,7 +19,7 @@ func listAwaited(r *model.Resource) []string {
 // awaitsOnlyUnrequested reports whether r is a command that is not requested, and this run reads none of its facts.
 func (s *Schedule) awaitsOnlyUnrequested(r *model.Resource) bool {
 	isAwaited := func(fact model.Fact) bool { return slices.Contains(listAwaited(r), fact.ID) }
-	return r.OnRequest && r.Off != "" && !slices.ContainsFunc(s.Input.Unread, isAwaited)
+	return r.OnRequest && r.Off != nil && !slices.ContainsFunc(s.Input.Unread, isAwaited)
 }
 
 // findFirstWaiting returns the position in the run order of the first resource that depends on an unread fact. It returns
@@ -162,7 +162,7 @@ func (s *Schedule) MayDeclareAgain(r *Removal) bool {
 // awaitsObject reports whether the object that r owns depends on an unread fact.
 func awaitsObject(r *model.Resource) bool {
 	isExclusive := func(c model.Claim) bool { return c.IsExclusive() }
-	return len(listAwaited(r)) > 0 && !slices.ContainsFunc(r.Objects, isExclusive)
+	return len(listAwaited(r)) > 0 && !slices.ContainsFunc(r.Objects.Claims, isExclusive)
 }
 
 // splitCreations splits the ownership records into those that can be considered for pruning and those whose resource

@@ -18,10 +18,10 @@ type neighbours struct {
 
 	byID             map[string]int
 	byClaim          map[model.Object][]int  // resources that own or provide an object; symlinks in paths are resolved
-	byUse            map[string][]int        // by path in Footprint.Uses
+	byUse            map[string][]int        // by path in Objects.Uses
 	readers          map[int][]model.Edge    // for each resource, the commands and services that depend on it
 	readersOf        map[string][]model.Edge // for each directory, the commands and services that depend on it or a file in it
-	byAfter          map[string][]int        // by directory in Footprint.After
+	byAfter          map[string][]int        // by directory in Pruning.After
 	inputs           []int                   // resources with `inputs`
 	orphanedServices map[string]bool         // ids of services whose units are orphaned
 }
@@ -45,7 +45,7 @@ func (s *Schedule) findNeighbours() *neighbours {
 	}
 	for n := range t.resources {
 		r := &t.resources[n]
-		if r.Off != "" {
+		if r.Off != nil {
 			continue
 		}
 		t.byID[r.ID()] = n
@@ -59,7 +59,7 @@ func (s *Schedule) findNeighbours() *neighbours {
 }
 
 func (t *neighbours) addClaims(n int, r *model.Resource) {
-	for _, c := range r.Objects {
+	for _, c := range r.Objects.Claims {
 		o := c.Object
 		switch o.Kind {
 		case model.ObjectPath:
@@ -67,21 +67,21 @@ func (t *neighbours) addClaims(n int, r *model.Resource) {
 		case model.ObjectPackage, repositoryKind:
 			o.Name = "" // any package may replace any other; likewise repositories
 		}
-		if c.Role != model.RoleNeeds {
+		if c.Relation != model.ClaimNeeds {
 			t.byClaim[o] = appendUnlessLast(t.byClaim[o], n)
 		}
 	}
-	for _, dir := range r.Footprint.After {
+	for _, dir := range r.Prune.After {
 		t.byAfter[dir] = append(t.byAfter[dir], n)
 	}
-	for _, name := range r.Footprint.Uses {
+	for _, name := range r.Objects.Uses {
 		located := t.records.ResolveCached(name)
 		t.byUse[located] = append(t.byUse[located], n)
 	}
 }
 
 func (t *neighbours) addReader(n int, r *model.Resource) {
-	if slices.ContainsFunc(r.Footprint.Reads, func(read model.ReadPath) bool { return read.By == model.ByInputs }) {
+	if slices.ContainsFunc(r.Objects.Reads, func(read model.ReadPath) bool { return read.By == model.ByInputs }) {
 		t.inputs = append(t.inputs, n)
 	}
 	for _, e := range r.Upstream {
@@ -96,7 +96,7 @@ func (t *neighbours) addReader(n int, r *model.Resource) {
 			continue
 		}
 		dir := path.Dir(t.records.ResolveCached(name))
-		if on.Footprint.Directory {
+		if on.IsDirectory() {
 			dir = t.records.Options.EvalSymlinks(name)
 		}
 		t.readersOf[dir] = appendUnlessLast(t.readersOf[dir], back)
@@ -215,7 +215,7 @@ func (t *neighbours) listConsumers(name string, below bool) []int {
 		return disk.IsWithin(name, read.Path) || (below && disk.IsWithin(read.Path, name))
 	}
 	return slices.DeleteFunc(slices.Clone(t.inputs), func(n int) bool {
-		return !slices.ContainsFunc(t.resources[n].Footprint.Reads, matches)
+		return !slices.ContainsFunc(t.resources[n].Objects.Reads, matches)
 	})
 }
 
@@ -233,7 +233,7 @@ func (t *neighbours) listReplacements(l *prune.Leftover) (list []int) {
 	}
 	for dir := path.Dir(name); len(dir) > 1; dir = path.Dir(dir) {
 		for _, n := range t.byClaim[model.PathObject(dir)] {
-			if t.resources[n].Footprint.Leaf || t.isNewCheckout(n) {
+			if t.resources[n].IsLeaf() || t.isNewCheckout(n) {
 				list = append(list, n)
 			}
 		}

@@ -48,7 +48,7 @@ func (s *Schedule) place() {
 		// Copy these two, because they are shared with Input.Selected, which must not change.
 		r.Upstream = slices.Clip(r.Upstream)
 		r.Restarts = maps.Clone(r.Restarts)
-		if _, fails := s.Records.FailsSince(r); fails && s.Input.FailFast && r.Off == "" {
+		if _, fails := s.Records.FailsSince(r); fails && s.Input.FailFast && r.Off == nil {
 			failing = append(failing, n)
 		}
 	}

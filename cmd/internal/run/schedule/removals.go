@@ -44,7 +44,7 @@ func (s *Schedule) RemovalAt(n int) *Removal {
 func (s *Schedule) RemovalOf(l *prune.Leftover) *Removal { return s.removalOf[l] }
 
 // Purges reports whether r is a directory whose undeclared entries are deleted, or the purge node that deletes them.
-func Purges(r *model.Resource) bool { return r.Footprint.Purge != nil && r.Off == "" }
+func Purges(r *model.Resource) bool { return r.Purge() != nil && r.Off == nil }
 
 // IsRemovedByScript reports whether orphan l is removed by its resource type's script, not by built-in code.
 func IsRemovedByScript(l *prune.Leftover) bool { return rank(l.Creation) == rankOther }
@@ -55,7 +55,7 @@ func RunsScript(r *model.Resource) bool {
 		return false
 	}
 	kind := program.KindOf(r.Type)
-	return slices.ContainsFunc(r.Objects, func(c model.Claim) bool { return c.Kind == kind && ranks[kind] == rankOther })
+	return slices.ContainsFunc(r.Objects.Claims, func(c model.Claim) bool { return c.Kind == kind && ranks[kind] == rankOther })
 }
 
 // listPurged returns the indexes of the directory resources that purge undeclared entries.
@@ -115,29 +115,27 @@ func (s *Schedule) addLeftover(l *prune.Leftover, taken map[string]bool) {
 		id += " (" + removalSuffix(l) + ")"
 	}
 	ref := takeName(id, removalSuffix(l), taken)
-	s.addNode(KindRemoval, r, model.Resource{Ref: ref, Tries: 1, Spec: l.Spec})
+	s.addNode(KindRemoval, r, model.Resource{Ref: ref, Spec: l.Spec, Policy: model.Policy{Tries: 1}})
 }
 
 func (s *Schedule) addAccountExpiry(l removedUser, taken map[string]bool) {
 	ref := takeName(l.account.ID+" (login)", l.account.Name, taken)
 	r := &Removal{Orphan: l.account, ExpiresAccount: true}
 	s.closingOf[l.account.Object] = r
-	s.addNode(KindAccountExpiry, r, model.Resource{Ref: ref, Tries: 1, Spec: l.closing})
+	s.addNode(KindAccountExpiry, r, model.Resource{Ref: ref, Spec: l.closing, Policy: model.Policy{Tries: 1}})
 }
 
 func (s *Schedule) addPurge(n int, taken map[string]bool) {
 	dir := &s.Input.Selected.Resources[n]
 	ref := takeName(dir.ID(), "purge", taken)
 	s.addNode(KindPurge, &Removal{Dir: n}, model.Resource{
-		Ref:           ref,
-		Spec:          dir.Footprint.Purge,
-		Footprint:     model.Footprint{Purge: dir.Footprint.Purge},
-		Upstream:      []model.Edge{{On: n, By: model.ByObject}},
-		Subscribers:   slices.Clone(dir.Subscribers),
-		Tries:         dir.Tries,
-		TrySleep:      dir.TrySleep,
-		IgnoreFailure: dir.IgnoreFailure,
-		Sensitive:     dir.Sensitive,
+		Ref: ref, Spec: dir.Purge(), Path: &model.Path{Purge: dir.Purge()},
+		Edges: model.Edges{
+			Upstream: []model.Edge{{On: n, By: model.ByObject}}, Subscribers: slices.Clone(dir.Subscribers),
+		},
+		Policy: model.Policy{
+			Tries: dir.Tries, TrySleep: dir.TrySleep, IgnoreFailure: dir.IgnoreFailure, Sensitive: dir.Sensitive,
+		},
 	})
 }
 

@@ -229,7 +229,7 @@ func apply(t *testing.T, opts prune.Options, failing, stopped string) ([]*model.
 }
 
 func listTraces(r *model.Resource) (traces []model.Trace) {
-	for _, c := range r.Objects {
+	for _, c := range r.Objects.Claims {
 		if c.IsExclusive() && c.Kind != "uid" && (traces == nil || c.Kind == model.ObjectMembership) {
 			traces = append(traces, model.Trace{Object: c.Object, How: model.TraceCreated, Proof: "1500"})
 		}

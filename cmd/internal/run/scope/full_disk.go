@@ -23,7 +23,7 @@ func (r *Run) SkipsRecord(err error, ids ...string) bool {
 // SkipsManifestRecord is SkipsRecord for a file that describes the whole manifest. A task that selects only commands
 // goes on, because each command's own record decides whether it starts.
 func (r *Run) SkipsManifestRecord(err error) bool {
-	isOther := func(resource model.Resource) bool { return !resource.Footprint.IsCommand }
+	isOther := func(resource model.Resource) bool { return !resource.IsCommand() }
 	return err != nil && !slices.ContainsFunc(r.Project.Manifest.Resources, isOther) && r.SkipsRecord(err)
 }
 
@@ -42,15 +42,15 @@ func (r *Run) needsRecord(id string) bool {
 		return true
 	}
 	c := &whole.Resources[at]
-	f, about := &c.Footprint, c.Spec.About()
+	about := c.Spec.About()
 	reasons := []bool{
-		!f.IsCommand, c.Publishes(), c.Subscribes(), c.Pair != nil, about.Reboots,
-		about.Creates, f.Command != nil, f.Generates != nil,
+		!c.IsCommand(), c.Publishes(), c.Subscribes(), c.Pair != nil, about.Process.Reboots,
+		about.Creates, c.InputFiles() != nil, c.Generates() != nil,
 		!about.Unconditional && hasDependents(whole, at), // a guard may accept the output of a killed attempt
-		f.HasUndoCommand, f.RunsAgain, len(c.Pins) > 0,
+		c.HasDecodedUndoCommand(), c.RunsAgain(), len(c.Undo.Pins) > 0,
 		r.Memory != nil && len(r.Memory.OwedTo(c)) > 0,
 	}
-	isHarmless := f.SkipsUndo || f.IsGroup || about.Check
+	isHarmless := c.SkipsUndo() || c.IsGroup() || about.Check
 	return slices.Contains(reasons, true) || !isHarmless && mayBlockRollback(whole, id)
 }
 
@@ -65,7 +65,7 @@ func hasDependents(whole *model.Manifest, n int) bool {
 func mayBlockRollback(whole *model.Manifest, id string) bool {
 	var restorable []string
 	for n := range whole.Resources {
-		if r := &whole.Resources[n]; r.Type != "exec" && r.Type != model.FactType || r.HasUndoCommand() {
+		if r := &whole.Resources[n]; r.Exec == nil && r.Type != model.FactType || r.HasUndoCommand() {
 			restorable = append(restorable, r.ID())
 		}
 	}

@@ -12,13 +12,13 @@ import (
 func (r *Run) MarkKnown(resources []model.Resource) {
 	r.findExistingInstances(slices.Concat(listOfRoles(r.FindWhole().Resources), listOfRoles(resources)))
 	for _, resource := range listOfRoles(resources) {
-		resource.IsKnown = r.IsKnown(resource.ID()) || slices.ContainsFunc(resource.Instances, func(id string) bool { return r.exists[id] })
+		resource.Origin.IsKnown = r.IsKnown(resource.ID()) || slices.ContainsFunc(resource.Origin.Instances, func(id string) bool { return r.exists[id] })
 	}
 }
 
 func listOfRoles(resources []model.Resource) (list []*model.Resource) {
 	for i := range resources {
-		if resources[i].Role != nil {
+		if resources[i].Origin.Role != nil {
 			list = append(list, &resources[i])
 		}
 	}
@@ -34,9 +34,9 @@ func (r *Run) findExistingInstances(resources []*model.Resource) {
 	}
 	open := map[string]bool{} // the instances that are tested now, and that nothing has shown to exist yet
 	for _, resource := range resources {
-		if _, isTested := r.exists[resource.Role.ID]; !isTested {
-			r.exists[resource.Role.ID] = false
-			open[resource.Role.ID] = true
+		if _, isTested := r.exists[resource.Origin.Role.ID]; !isTested {
+			r.exists[resource.Origin.Role.ID] = false
+			open[resource.Origin.Role.ID] = true
 		}
 	}
 	confirm := func(ids ...string) {
@@ -51,8 +51,8 @@ func (r *Run) findExistingInstances(resources []*model.Resource) {
 		confirm(c.Instances...)
 	}
 	for _, resource := range resources {
-		if open[resource.Role.ID] && !r.isShared(resource) && isFilePresent(resource) {
-			confirm(resource.Role.ID)
+		if open[resource.Origin.Role.ID] && !r.isShared(resource) && isFilePresent(resource) {
+			confirm(resource.Origin.Role.ID)
 		}
 	}
 	if len(open) > 0 {
@@ -62,19 +62,19 @@ func (r *Run) findExistingInstances(resources []*model.Resource) {
 
 // isShared reports whether a second role instance declares the resource too.
 func (r *Run) isShared(resource *model.Resource) bool {
-	return slices.ContainsFunc(resource.Instances, func(id string) bool {
+	return slices.ContainsFunc(resource.Origin.Instances, func(id string) bool {
 		_, isRole := r.exists[id]
-		return isRole && id != resource.Role.ID
+		return isRole && id != resource.Origin.Role.ID
 	})
 }
 
 // isFilePresent reports whether the resource declares the content of a file or symlink that exists. Directories do not
 // count, because a new server has many that roles declare.
 func isFilePresent(resource *model.Resource) bool {
-	if resource.Type != "file" || resource.Footprint.Absent {
+	if resource.Type != "file" || resource.IsAbsent() {
 		return false
 	}
-	return slices.ContainsFunc(resource.Objects, func(c model.Claim) bool {
+	return slices.ContainsFunc(resource.Objects.Claims, func(c model.Claim) bool {
 		if c.Part != model.PartContent {
 			return false
 		}

@@ -17,9 +17,9 @@ func (r *Run) SelectsCovered(covers []string) bool {
 	return !slices.ContainsFunc(r.Project.Whole.Resources, func(resource model.Resource) bool {
 		isNeeded := slices.Contains(covers, resource.ID()) && !resource.IsDisabled()
 		if covers == nil {
-			isNeeded = resource.Off == ""
+			isNeeded = resource.Off == nil
 		}
-		return isNeeded && !selected[resource.ID()] && !resource.Footprint.IsGroup
+		return isNeeded && !selected[resource.ID()] && !resource.IsGroup()
 	})
 }
 
@@ -41,8 +41,8 @@ func (r *Run) LeavesOut(c *model.Check) bool {
 func (r *Run) mayAffectChecks() bool {
 	for n := range r.Project.Manifest.Resources {
 		resource := &r.Project.Manifest.Resources[n]
-		skipsUndo := resource.Footprint.SkipsUndo || resource.Pair != nil // see the property `closes`
-		if skipsUndo || resource.Footprint.IsGroup || resource.Spec.About().Check {
+		skipsUndo := resource.SkipsUndo() || resource.Pair != nil // see the property `closes`
+		if skipsUndo || resource.IsGroup() || resource.Spec.About().Check {
 			continue
 		}
 		if r.Walked.Results == nil || r.Walked.Results[n].Acted {

@@ -72,7 +72,7 @@ func (p *Project) listCheckTokens() (tokens []string) {
 	}
 	for _, check := range checks {
 		if spec, ok := check.Spec.(model.Spec); ok {
-			tokens = append(tokens, redact.ListEnvironSecrets(spec.About().Environ)...)
+			tokens = append(tokens, redact.ListEnvironSecrets(spec.About().Shown.Environ)...)
 		}
 	}
 	return tokens

@@ -25,30 +25,30 @@ func ListClaims(whole *model.Manifest) *Claims {
 	c := &Claims{files: map[string]bool{}, trees: map[string]bool{}}
 	for n := range whole.Resources {
 		r := &whole.Resources[n]
-		for _, claim := range slices.Concat(r.Objects, r.OffObjects) {
-			if claim.Kind == model.ObjectPath && claim.Role != model.RoleNeeds {
+		for _, claim := range slices.Concat(r.Objects.Claims, r.OffClaims()) {
+			if claim.Kind == model.ObjectPath && claim.Relation != model.ClaimNeeds {
 				c.files[claim.Name] = true
 			}
 		}
 		c.addReads(whole, r)
-		for _, path := range r.Footprint.ListCreates() {
+		for _, path := range r.ListCreates() {
 			c.trees[path] = true
 		}
-		c.addGenerated(r.Footprint.Generates)
+		c.addGenerated(r.Generates())
 	}
 	return c
 }
 
 // addReads adds the paths that r names. A path that a wildcard has found is not claimed, because a stale file matches too.
 func (c *Claims) addReads(whole *model.Manifest, r *model.Resource) {
-	paths := slices.Clone(r.Footprint.Uses)
-	for _, read := range r.Footprint.Reads {
+	paths := slices.Clone(r.Objects.Uses)
+	for _, read := range r.Objects.Reads {
 		if read.Pattern == "" && read.By != model.ByObject {
 			paths = append(paths, read.Path)
 		}
 	}
 	for _, path := range paths {
-		if !r.Footprint.IsLoopItem || !isInFileLoop(whole, path) {
+		if !r.Origin.IsLoopItem || !isInFileLoop(whole, path) {
 			c.files[path] = true
 		}
 	}

@@ -31,11 +31,11 @@ func NewReaders(m *model.Manifest) *Readers {
 	isListed := map[string]bool{}
 	for n := range m.Resources {
 		r := &m.Resources[n]
-		if r.Off != "" {
+		if r.Off != nil {
 			continue
 		}
-		x.items[r.Footprint.LoopValue] = r.ID()
-		for _, read := range r.Footprint.Reads {
+		x.items[r.Origin.LoopValue] = r.ID()
+		for _, read := range r.Objects.Reads {
 			in := read.Input
 			if in == nil {
 				in = &fileset.Input{Pattern: fileset.Pattern{Base: read.Path}}
@@ -106,7 +106,7 @@ func MapStaleSources(m *model.Manifest, commands []Command) map[string]string {
 	}
 	for n := range m.Resources {
 		r := &m.Resources[n]
-		if path := filepath.Join(dirs[r.Pos], r.Footprint.LoopValue); isStale[path] {
+		if path := filepath.Join(dirs[r.Pos], r.Origin.LoopValue); isStale[path] {
 			paths[r.ID()] = path
 		}
 	}

@@ -61,13 +61,13 @@ func Record(m *model.Manifest, memory *inputs.Memory) {
 	}
 	for n := range m.Resources {
 		r := &m.Resources[n]
-		if r.Footprint.Generates == nil || r.Footprint.Command == nil {
+		if r.Generates() == nil || r.InputFiles() == nil {
 			continue
 		}
 		if name := names[r.Pos]; name == "" {
 			memory.ForgetLoopItem(r.ID())
 		} else if !r.IsDisabled() {
-			memory.SaveLoopItem(r.ID(), name, r.Footprint.LoopValue, r.Footprint.Command)
+			memory.SaveLoopItem(r.ID(), name, r.Origin.LoopValue, r.InputFiles())
 		}
 	}
 }

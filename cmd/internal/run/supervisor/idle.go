@@ -12,7 +12,7 @@ import (
 // PassIfIdle reports whether r is a held command whose guard finds nothing to do. check runs the command's Check. The command
 // then counts as unchanged.
 func (s *Supervisor) PassIfIdle(r *model.Resource, check func() *model.Result) bool {
-	if r.Type != "exec" {
+	if r.Exec == nil {
 		return false
 	}
 	holds := slices.DeleteFunc(slices.Clone(s.holds), func(h *holdState) bool { return !h.isHeld(r) })

@@ -30,7 +30,7 @@ func removesOnlyFiles(checked *model.Result) bool {
 	if how == nil {
 		return true
 	}
-	isMore := func(s model.Subject) bool { return s.Kind != model.ObjectPath || s.Account != "" }
+	isMore := func(s model.UndoTarget) bool { return s.Kind != model.ObjectPath || s.Account != "" }
 	return how.Lasting == "" && !slices.ContainsFunc(how.Subjects, isMore)
 }
 

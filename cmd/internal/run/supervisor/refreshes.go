@@ -144,7 +144,7 @@ func (s *Supervisor) listChangedObjects() map[string]bool {
 	changed := map[string]bool{}
 	for n := range s.run.Project.Manifest.Resources {
 		o := &s.run.Walked.Results[n]
-		changed[o.ID] = o.Status == model.Changed && len(s.run.Walked.Manifest.Resources[n].Objects) > 0
+		changed[o.ID] = o.Status == model.Changed && len(s.run.Walked.Manifest.Resources[n].Objects.Claims) > 0
 	}
 	if undone := s.run.Report().Undo; undone != nil {
 		for i := range undone.Resources {

@@ -20,7 +20,7 @@ func (s *Supervisor) oweRetries(stored undo.Holds) error {
 	var records []model.Record
 	m := s.run.Project.Manifest
 	for n := range m.Resources {
-		if r := &m.Resources[n]; r.Footprint.IsRefreshOnly && r.Off == "" && isRetried[r.ID()] {
+		if r := &m.Resources[n]; r.IsRefreshOnly() && r.Off == nil && isRetried[r.ID()] {
 			if by := choosePublisher(m, r, isHeld); by != "" {
 				records = append(records, model.Record{Kind: model.RecordOwed, ID: r.ID(), By: by, Run: s.run.Report().Run})
 			}
@@ -55,7 +55,7 @@ func choosePublisher(m *model.Manifest, r *model.Resource, isHeld map[string]boo
 		case !e.Refresh:
 		case isHeld[publisher.ID()]:
 			by = ""
-		case publisher.Type == "exec":
+		case publisher.Exec != nil:
 			return publisher.ID()
 		case by == model.ByHand:
 			by = publisher.ID()

@@ -31,7 +31,7 @@ func (s *Supervisor) startStoppedServices(ctx context.Context) {
 // mayStart reports whether r is a service that should be running, and was running before a rolled-back run. Services with
 // `onlyif` or `unless` are excluded, because guards are not evaluated during a hold.
 func (s *Supervisor) mayStart(r *model.Resource) bool {
-	shouldRun := r.Footprint.Switches != nil && r.Footprint.Refresh != nil
+	shouldRun := r.Undo.Switches != nil && r.Undo.Refresh != nil
 	if !shouldRun || r.IsGuarded() {
 		return false
 	}
@@ -73,7 +73,7 @@ func (s *Supervisor) listSkippedDependencies(n int) (skipped []*model.Resource, 
 
 // startIfStopped starts a stopped service with the files now on the host, in the same way as a rollback starts a unit.
 func (s *Supervisor) startIfStopped(ctx context.Context, service *model.Resource, skipped []*model.Resource) {
-	id, started := service.ID(), service.Footprint.Switches[0]
+	id, started := service.ID(), service.Undo.Switches[0]
 	reverser := s.run.NewReversers()[started.Reverser]
 	if now, err := reverser.Describe(ctx, started, ""); err != nil || !now.IsAbsent {
 		return
@@ -93,7 +93,7 @@ func (s *Supervisor) startIfStopped(ctx context.Context, service *model.Resource
 	case s.run.AwaitBeforeHook(ctx) != nil:
 		return
 	}
-	step := model.Resource{Ref: service.Ref, Tries: 1, Spec: reverser.Return(model.Return{ID: id, Subject: started})}
+	step := model.Resource{Ref: service.Ref, Spec: reverser.Return(model.Return{ID: id, UndoTarget: started}), Policy: model.Policy{Tries: 1}}
 	result := runAlone(ctx, step, engine.Apply)
 	s.judge.Expire()
 	if result.Blocks() {
@@ -115,7 +115,7 @@ func (s *Supervisor) findPendingWork(ctx context.Context, skipped []*model.Resou
 		if !schedule.RunsScript(r) {
 			continue
 		}
-		result := runAlone(ctx, model.Resource{Ref: r.Ref, Tries: 1, Guards: r.Guards, Spec: r.Spec}, preview)
+		result := runAlone(ctx, model.Resource{Ref: r.Ref, Guards: r.Guards, Spec: r.Spec, Policy: model.Policy{Tries: 1}}, preview)
 		if result.Reversal != nil && result.Reversal.Remainder != "" {
 			return r.ID() + " has work left: " + result.Reversal.Remainder
 		}

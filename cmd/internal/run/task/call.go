@@ -65,7 +65,7 @@ func listMembers(m *model.Manifest, names []string) (ids []string) {
 		}
 		ids = append(ids, r.ID())
 		for _, e := range r.Upstream {
-			if r.Footprint.IsGroup && e.By == model.ByRequire {
+			if r.IsGroup() && e.By == model.ByRequire {
 				isMember[e.On] = true
 			}
 		}

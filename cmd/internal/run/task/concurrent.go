@@ -8,7 +8,6 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/engine"
-	"github.com/settle-cm/settle/resources/exec"
 )
 
 // A command may run concurrently with other runs, without the lock, if it has `concurrent`, is a lock-free task, or is
@@ -23,7 +22,7 @@ func NeedsNoLock(whole *model.Manifest, r *model.Resource) bool {
 
 // isMarkedConcurrent reports whether the manifest lets r run without the lock.
 func isMarkedConcurrent(r *model.Resource) bool {
-	return r.Footprint.IsConcurrent || r.Footprint.IsLockFree
+	return r.IsConcurrent() || r.IsLockFree()
 }
 
 // mayLeaveLock reports whether r is outside any pair, which another run could close, and the call is not nested too
@@ -41,7 +40,7 @@ func (c *Call) MayNeedLockLater(whole *model.Manifest) bool {
 	later := model.Selection{Only: listNames(c.selections[1:])}.Select(whole)
 	return slices.ContainsFunc(later.Resources, func(r model.Resource) bool {
 		// Here, a group with `steps` stands for a pattern without matches, which may later match any command.
-		return (!r.Footprint.IsGroup || hasSteps(&r)) && !isMarkedConcurrent(&r) && r.Off == ""
+		return (!r.IsGroup() || hasSteps(&r)) && !isMarkedConcurrent(&r) && r.Off == nil
 	})
 }
 
@@ -55,7 +54,7 @@ func isInPair(m *model.Manifest, r *model.Resource) bool {
 
 // IsServer reports whether r is the server. Its own exit code becomes settle's.
 func (c *Call) IsServer(r *model.Resource) bool {
-	return c.HasTerminal && slices.Equal(c.listLastNames(), []string{r.ID()}) && exec.NeedsNoState(r.Spec)
+	return c.HasTerminal && slices.Equal(c.listLastNames(), []string{r.ID()}) && r.ExecEffects().NeedsNoState
 }
 
 func (c *Call) listLastNames() []string { return c.selections[len(c.selections)-1].names }
@@ -71,14 +70,14 @@ func (c *Call) findConcurrentPhase(whole, m *model.Manifest, memory *model.Memor
 	names := c.listLastNames()
 	members, concurrent := listMembers(m, names), map[string]bool{}
 	mayBeLate := func(r *model.Resource) bool { // lock-free members keep their order
-		return c.mayRunConcurrently(whole, r) && (!r.Footprint.IsLockFree || slices.Equal(names, []string{r.ID()}))
+		return c.mayRunConcurrently(whole, r) && (!r.IsLockFree() || slices.Equal(names, []string{r.ID()}))
 	}
 	isAwaited := markListedEarlier(m, mayBeLate)
 	for _, n := range slices.Backward(m.Order) {
 		r := &m.Resources[n]
-		isLate := !isAwaited[n] && slices.Contains(members, r.ID()) && (r.Footprint.IsGroup || mayBeLate(r))
-		if isLate && !r.Footprint.IsGroup && !isWaiting(r) {
-			concurrent[r.ID()] = r.Off == ""
+		isLate := !isAwaited[n] && slices.Contains(members, r.ID()) && (r.IsGroup() || mayBeLate(r))
+		if isLate && !r.IsGroup() && !isWaiting(r) {
+			concurrent[r.ID()] = r.Off == nil
 		}
 		mayBeRefreshed := r.Subscribes() || len(memory.OwedTo(r)) > 0
 		for _, e := range r.Upstream {

@@ -64,13 +64,13 @@ func AdviseOnHolder(m *model.Manifest, holder *journal.Holder) string {
 	for _, id := range holder.Running {
 		switch r := find(m, id); {
 		case r == nil || r.Pair != nil:
-		case r.Footprint.IsLockFree && !isInPair(m, r):
+		case r.IsLockFree() && !isInPair(m, r):
 			return id + " runs without the lock only as the last name or step of settle task, or if the whole call needs none"
-		case r.Footprint.IsConcurrent && isInPair(m, r):
+		case r.IsConcurrent() && isInPair(m, r):
 			return id + " is concurrent, but keeps the lock inside a closes pair"
-		case r.Footprint.IsConcurrent:
+		case r.IsConcurrent():
 			return id + " is concurrent, but runs without the lock only in the last name or step of settle task"
-		case holder.IsTask && r.Spec.About().Unconditional, r.Spec.About().Surroundings.IsInteractive:
+		case holder.IsTask && r.Spec.About().Unconditional, r.Spec.About().Shown.Surroundings.IsInteractive:
 			return "if " + id + " is a server or a test, give it concurrent: true, so that settle task runs it without the lock; " +
 				"a migration or deployment must not have that key"
 		}

@@ -14,7 +14,7 @@ import (
 func RefuseIdleApply(p *scope.Project) {
 	m := p.Whole
 	concernsApply := func(r model.Resource) bool {
-		return !r.Footprint.IsRecipe || r.IsCloser() || r.Footprint.HasUndoCommand
+		return !r.IsTask() || r.IsCloser() || r.HasDecodedUndoCommand()
 	}
 	hasWork := m.Prune || m.Access != nil || len(m.Checks)+len(m.Alerts) > 0
 	if hasWork || len(m.Resources) == 0 || slices.ContainsFunc(m.Resources, concernsApply) {

@@ -56,7 +56,7 @@ func (s *Selections) trackLoss(act engine.Act) engine.Act {
 	return func(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {
 		o, rest := act(ctx, t)
 		switch {
-		case !s.call.IsNamed(t.ID) || t.Resource.Off != "":
+		case !s.call.IsNamed(t.ID) || t.Resource.Off != nil:
 			return o, rest
 		case rest != nil:
 			return o, func(ctx context.Context, stage model.Stage) model.Result {

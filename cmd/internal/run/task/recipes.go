@@ -17,13 +17,13 @@ func markListedEarlier(m *model.Manifest, mayBeLate func(*model.Resource) bool) 
 	}
 	for _, n := range m.Order {
 		r := &m.Resources[n]
-		if !r.Footprint.IsGroup {
-			isEarly[n] = r.Off == "" && !mayBeLate(r)
+		if !r.IsGroup() {
+			isEarly[n] = r.Off == nil && !mayBeLate(r)
 			continue
 		}
 		for _, e := range slices.Backward(r.Upstream) {
 			if e.By == model.ByRequire {
-				isMarked[e.On] = isMarked[e.On] || isEarly[n] && r.Footprint.IsRecipe
+				isMarked[e.On] = isMarked[e.On] || isEarly[n] && r.IsTask()
 				isEarly[n] = isEarly[n] || isEarly[e.On]
 			}
 		}
@@ -37,8 +37,8 @@ func FindAfterLockFree(m *model.Manifest) string {
 	hasLockFree := false
 	for _, n := range m.Order {
 		switch r := &m.Resources[n]; {
-		case r.Off != "", r.Footprint.IsGroup, r.Footprint.IsConcurrent:
-		case r.Footprint.IsLockFree:
+		case r.Off != nil, r.IsGroup(), r.IsConcurrent():
+		case r.IsLockFree():
 			hasLockFree = true
 		case hasLockFree:
 			return r.ID()
@@ -50,7 +50,7 @@ func FindAfterLockFree(m *model.Manifest) string {
 // FindLockFreeAmongServers returns the id of a lock-free task in m that would start at the same time as concurrent
 // commands if the call took no lock, or "".
 func (c *Call) FindLockFreeAmongServers(m *model.Manifest) string {
-	isLockFree := func(r model.Resource) bool { return r.Footprint.IsLockFree && r.Off == "" }
+	isLockFree := func(r model.Resource) bool { return r.IsLockFree() && r.Off == nil }
 	if n := slices.IndexFunc(m.Resources, isLockFree); n >= 0 && c.MayStartTogether(m) {
 		return m.Resources[n].ID()
 	}
@@ -58,5 +58,5 @@ func (c *Call) FindLockFreeAmongServers(m *model.Manifest) string {
 }
 
 func hasRecipes(m *model.Manifest) bool {
-	return slices.ContainsFunc(m.Resources, func(r model.Resource) bool { return r.Footprint.IsRecipe })
+	return slices.ContainsFunc(m.Resources, func(r model.Resource) bool { return r.IsTask() })
 }

@@ -38,8 +38,8 @@ func (c *Call) ListReloads(whole *model.Manifest) map[string]bool {
 }
 
 func isReload(r model.Resource) bool {
-	isEnabled := r.Off == "" && r.Pair == nil
-	return isEnabled && r.Footprint.IsRefreshOnly && r.Footprint.RunsAgain
+	isEnabled := r.Off == nil && r.Pair == nil
+	return isEnabled && r.IsRefreshOnly() && r.RunsAgain()
 }
 
 // planReloads finds the reloads of the call. A reload waits for the last name that selects it, and until each of its
@@ -199,7 +199,7 @@ func awaitReload(m *model.Manifest, reload int) {
 	}
 	for n := range m.Resources {
 		r := &m.Resources[n]
-		if !r.Footprint.IsRecipe || count[n] < len(needed) {
+		if !r.IsTask() || count[n] < len(needed) {
 			continue
 		}
 		for at, e := range slices.Backward(r.Upstream) {

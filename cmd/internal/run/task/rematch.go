@@ -72,8 +72,8 @@ func (s *Selections) expandWithFacts(ctx context.Context, items []*item) ([]sele
 // matchIn returns a copy of items in which the last item has its ids from m, unless m lacks its group.
 func matchIn(m *model.Manifest, items []*item) []*item {
 	last := *items[len(items)-1]
-	if group := find(m, last.group); group != nil && last.index < len(group.Footprint.Steps) && !isWaiting(group) {
-		last.Step = group.Footprint.Steps[last.index]
+	if group := find(m, last.group); group != nil && last.index < len(group.Steps()) && !isWaiting(group) {
+		last.Step = group.Steps()[last.index]
 	}
 	if last.group == "" && isPattern(&last) {
 		// Without a match, the selection says that its commands are gone.

@@ -16,10 +16,10 @@ import (
 func (c *Call) findLeftOut(whole *model.Manifest, selected map[string]bool) (problems model.Problems) {
 	for n := range whole.Resources {
 		r := &whole.Resources[n]
-		if len(r.Footprint.OnRequestMatches) == 0 || r.Type != "exec" {
+		if len(r.OnRequestMatches) == 0 || r.Exec == nil {
 			continue
 		}
-		isPartOfApply := c == nil && !r.OnRequest && !r.Footprint.IsGroup
+		isPartOfApply := c == nil && !r.OnRequest && !r.IsGroup()
 		if isPartOfApply || r.IsDisabled() || !selected[r.ID()] {
 			continue
 		}
@@ -34,7 +34,7 @@ func (c *Call) findLeftOut(whole *model.Manifest, selected map[string]bool) (pro
 // listLeftOut returns the enabled commands in r's OnRequestMatches that are not selected.
 func listLeftOut(whole *model.Manifest, r *model.Resource, selected map[string]bool) (ids []string) {
 	isLeftOut := map[string]bool{}
-	for _, id := range r.Footprint.OnRequestMatches {
+	for _, id := range r.OnRequestMatches {
 		isLeftOut[id] = !selected[id]
 	}
 	for _, e := range r.Upstream {
@@ -54,9 +54,9 @@ func adviseOnPattern(r *model.Resource, ids []string) string {
 	}
 	toRun := "to run them, add their exact names: require: [" + list + "]"
 	switch {
-	case r.Footprint.IsGroup && r.OnRequest:
+	case r.IsGroup() && r.OnRequest:
 		return toRun + ", or write the group with steps; otherwise narrow the pattern"
-	case r.Footprint.IsGroup: // only a command on request may require them by name
+	case r.IsGroup(): // only a command on request may require them by name
 		return "to run them, write the group with steps; otherwise narrow the pattern"
 	case !r.OnRequest:
 		toRun = "to run them, call a group whose steps list them before " + r.Name
@@ -100,7 +100,7 @@ func (c *Call) findSwapsInSelections(p *scope.Project) (problems model.Problems)
 func FindSwaps(whole *model.Manifest) (problems model.Problems) {
 	concurrent := map[string]bool{}
 	for n := range whole.Resources {
-		if r := &whole.Resources[n]; r.Footprint.IsConcurrent {
+		if r := &whole.Resources[n]; r.IsConcurrent() {
 			concurrent[r.ID()] = true
 		}
 	}
@@ -108,7 +108,7 @@ func FindSwaps(whole *model.Manifest) (problems model.Problems) {
 	early, late := newRunOrder(whole, nil), newRunOrder(whole, concurrent)
 	for n := range whole.Resources {
 		r := &whole.Resources[n]
-		mayBeConcurrent := r.Footprint.IsGroup || r.Footprint.IsConcurrent
+		mayBeConcurrent := r.IsGroup() || r.IsConcurrent()
 		isCandidate := early.findSwap(r) != nil || mayBeConcurrent && late.findSwap(r) != nil
 		if !isCandidate {
 			continue
@@ -128,13 +128,13 @@ func listRequiredCommands(m *model.Manifest, r *model.Resource) (indexes []int) 
 	if !r.OnRequest || r.IsDisabled() || hasSteps(r) {
 		return nil
 	}
-	if r.Footprint.IsRecipe { // the engine follows its list
+	if r.IsTask() { // the engine follows its list
 		return nil
 	}
 	for _, e := range r.Upstream {
 		item := &m.Resources[e.On]
 		isListed := e.By == model.ByRequire && !item.IsDisabled()
-		counts := item.OnRequest || r.Footprint.IsGroup && item.Type == "exec"
+		counts := item.OnRequest || r.IsGroup() && item.Exec != nil
 		if isListed && counts {
 			indexes = append(indexes, e.On)
 		}
@@ -159,7 +159,7 @@ func newRunOrder(m *model.Manifest, concurrent map[string]bool) runOrder {
 		if concurrent[r.ID()] {
 			o.position[n] = len(m.Order)
 		}
-		if !r.Footprint.IsGroup {
+		if !r.IsGroup() {
 			continue
 		}
 		o.position[n], o.last[n] = -1, -1
@@ -223,7 +223,7 @@ func (o runOrder) sortRequired(r *model.Resource) (ids []string) {
 // hasOrder reports whether the order of two items matters: one has `on_request`, and they do not start together.
 func (o runOrder) hasOrder(a, b int) bool {
 	all := o.m.Resources
-	startTogether := all[o.last[a]].Footprint.IsConcurrent && all[o.last[b]].Footprint.IsConcurrent
+	startTogether := all[o.last[a]].IsConcurrent() && all[o.last[b]].IsConcurrent()
 	return !startTogether && (all[a].OnRequest || all[b].OnRequest)
 }
 
@@ -248,12 +248,12 @@ func (s *swap) describe(r *model.Resource) model.Problem {
 	}
 	remedy := "add require: " + listed + " to " + ahead
 	switch {
-	case s.ahead.Footprint.IsGroup: // its own dependencies would not precede its members
+	case s.ahead.IsGroup(): // its own dependencies would not precede its members
 		remedy = "call a group with steps: [" + s.listed.Name + ", " + s.ahead.Name + "]"
 	case !s.ahead.OnRequest: // it must not require a command on request
 		remedy = "add before: " + ahead + " to " + listed
 	}
-	if r.Footprint.IsGroup && !s.ahead.Footprint.IsGroup {
+	if r.IsGroup() && !s.ahead.IsGroup() {
 		remedy = "write the group with steps, or " + remedy
 	}
 	return newProblem(r, ahead+" would run before "+listed+", because "+reason,

@@ -45,7 +45,7 @@ func (s *Selections) explainIdle(results []model.Result) string {
 		if command.ID() == s.names[0] {
 			named, reason = command, o.Reason
 		}
-		if !s.isMember(o.ID) || command.Footprint.IsGroup {
+		if !s.isMember(o.ID) || command.IsGroup() {
 			continue
 		}
 		if hasRun(o) {
@@ -69,10 +69,10 @@ func (s *Selections) describeIdle(named *model.Resource, reason string, mayForce
 	switch {
 	case len(s.names) > 1:
 		subject, reason = strings.ReplaceAll(model.ListPaths(s.names), "exec#", ""), "none of them is due"
-	case named.Footprint.IsGroup && named.Off == "":
+	case named.IsGroup() && named.Off == nil:
 		reason = "no command of the group is due"
 	}
-	if mayForce && named.Off == "" {
+	if mayForce && named.Off == nil {
 		reason += "; --force runs it"
 	}
 	if s.run.IsPlan {
@@ -83,6 +83,6 @@ func (s *Selections) describeIdle(named *model.Resource, reason string, mayForce
 
 // isForceable reports whether only `inputs`, `creates` or `refreshonly` has kept a command from running.
 func isForceable(command *model.Resource, o *model.Result) bool {
-	isUnpairedExec := command.Type == "exec" && command.Pair == nil
+	isUnpairedExec := command.Exec != nil && command.Pair == nil
 	return isUnpairedExec && !model.HasCause(o.Causes, model.CauseGuard) && !model.HasCause(o.Causes, model.CauseOff)
 }

@@ -82,7 +82,7 @@ func (s *Selections) Resources() *model.Manifest { return s.manifest }
 // needsReload reports whether an earlier selection may have changed what a load finds: a fact, the matches of
 // files(), or what a type other than exec has cached.
 func needsReload(p *scope.Project) bool {
-	isOther := func(r model.Resource) bool { return r.Type != "exec" || len(r.Instances) > 0 }
+	isOther := func(r model.Resource) bool { return r.Exec == nil || len(r.Origin.Instances) > 0 }
 	return p.Facts.HasRead() || len(p.Files.Listed) > 0 || slices.ContainsFunc(p.Manifest.Resources, isOther)
 }
 
@@ -179,7 +179,7 @@ func (s *Selections) End(results []model.Result, isStopped bool) (goesOn bool) {
 	}
 	for _, n := range s.manifest.Order {
 		// A formatter may be concurrent.
-		mayEdit := s.manifest.Resources[n].Footprint.IsConcurrent && results[n].Status.IsDue()
+		mayEdit := s.manifest.Resources[n].IsConcurrent() && results[n].Status.IsDue()
 		if results[n].Pending || mayEdit {
 			s.pending = results[n].ID
 		}

@@ -71,7 +71,7 @@ func expand(m *model.Manifest, items []*item) (selections []selection) {
 		case r == nil || !hasSteps(r) || listAwaitedFacts(m, r) != nil:
 			commands = append(commands, id)
 		default:
-			for i, step := range r.Footprint.Steps {
+			for i, step := range r.Steps() {
 				selections = append(selections, expand(m, slices.Concat(items, []*item{{Step: step, group: id, index: i}}))...)
 			}
 		}
@@ -85,7 +85,7 @@ func expand(m *model.Manifest, items []*item) (selections []selection) {
 	return selections
 }
 
-func hasSteps(r *model.Resource) bool { return r.Footprint.Steps != nil }
+func hasSteps(r *model.Resource) bool { return r.Steps() != nil }
 
 // listAwaitedFacts returns the unread facts on which a group with `steps` depends, or the name of r or of one of its items.
 // The result is nil if nothing waits, and may be empty if something waits for a value that is no fact.
@@ -93,7 +93,7 @@ func listAwaitedFacts(m *model.Manifest, r *model.Resource) (facts []string) {
 	if w, waits := r.Spec.(*model.Waiting); waits && (hasSteps(r) || hasUnresolvedName(r.ID())) {
 		facts = append([]string{}, w.Facts...)
 	}
-	for _, step := range r.Footprint.Steps {
+	for _, step := range r.Steps() {
 		for _, id := range step.IDs {
 			if hasUnresolvedName(id) {
 				facts = append(append([]string{}, facts...), listAwaitedFacts(m, find(m, id))...)

@@ -16,7 +16,7 @@ func (s *Selections) offerTerminal(act engine.Act) engine.Act {
 		excluded = findUnordered(s.manifest)
 	}
 	for n := range s.manifest.Resources {
-		if r := &s.manifest.Resources[n]; len(r.Instances) > 0 {
+		if r := &s.manifest.Resources[n]; len(r.Origin.Instances) > 0 {
 			excluded[r.ID()] = true
 		}
 	}

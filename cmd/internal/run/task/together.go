@@ -23,7 +23,7 @@ func (c *Call) MayStartTogether(m *model.Manifest) bool {
 
 func countConcurrent(m *model.Manifest, counts func(id string) bool) (count int) {
 	for n := range m.Resources {
-		if r := &m.Resources[n]; r.Footprint.IsConcurrent && r.Off == "" && counts(r.ID()) {
+		if r := &m.Resources[n]; r.IsConcurrent() && r.Off == nil && counts(r.ID()) {
 			count++
 		}
 	}

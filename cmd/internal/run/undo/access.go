@@ -55,7 +55,7 @@ func (c *choice) listKeptOut(ctx context.Context) map[string]bool {
 	for _, it := range c.record.items {
 		isAccount := it.Kind == model.ObjectUser || it.Kind == model.ObjectGroup
 		if isAccount && !it.Former.IsAbsent && c.knows(it) {
-			now, _ := c.reversers[it.Reverser].Describe(ctx, it.Subject, "") // on error, it counts as present
+			now, _ := c.reversers[it.Reverser].Describe(ctx, it.UndoTarget, "") // on error, it counts as present
 			names[it.Name] = names[it.Name] || now.IsAbsent
 		}
 	}

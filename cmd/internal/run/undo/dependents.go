@@ -32,7 +32,7 @@ func markDownstream(whole *model.Manifest, isChosen func(id string) bool) []bool
 func (h *Hold) OwesRefresh(whole *model.Manifest, memory model.Memory) bool {
 	for n := range whole.Resources {
 		r := &whole.Resources[n]
-		if r.IgnoreFailure || r.OnRequest || r.Off != "" {
+		if r.IgnoreFailure || r.OnRequest || r.Off != nil {
 			continue
 		}
 		if slices.ContainsFunc(memory.OwedTo(r), func(o model.OwedRefresh) bool { return h.HasChange(o.By) }) {

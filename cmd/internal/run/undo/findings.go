@@ -59,7 +59,7 @@ func (h *Hold) Assess(all Findings, whole, part *model.Manifest, planned []model
 // compareChange reports whether r is certain to make another change than the rolled-back change. If the two cannot be compared,
 // it stores the planned change for the next run to compare.
 func (h *Hold) compareChange(r *model.Resource, planned *model.Result) (isOther bool) {
-	if planned.Status != model.WouldRun || r.Footprint.Switches != nil { // an outage alone alters a service's planned change
+	if planned.Status != model.WouldRun || r.Undo.Switches != nil { // an outage alone alters a service's planned change
 		return false
 	}
 	id, now := r.ID(), sumChange(r, planned)

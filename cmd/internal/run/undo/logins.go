@@ -19,7 +19,7 @@ type LoginPolicyInput struct {
 
 // Change describes a recorded object for a LoginPolicy.
 type Change struct {
-	Subject model.Subject
+	Subject model.UndoTarget
 	ID      string // the resource that changed it
 
 	IsChanged, CanRestore, IsRefresh, WasAbsent bool
@@ -50,7 +50,7 @@ type Ruling struct {
 func (r *Record) ListChanges() []Change {
 	changes := make([]Change, len(r.items))
 	for n, it := range r.items {
-		changes[n] = Change{Subject: it.Subject, ID: it.ID, CanRestore: it.canRestore(), IsRefresh: it.isRefresh(), WasAbsent: it.Former.IsAbsent}
+		changes[n] = Change{Subject: it.UndoTarget, ID: it.ID, CanRestore: it.canRestore(), IsRefresh: it.isRefresh(), WasAbsent: it.Former.IsAbsent}
 	}
 	for _, s := range r.listSteps() {
 		for _, n := range s.Items {
@@ -78,7 +78,7 @@ func (c *choice) addGrants(ctx context.Context, n int, change *Change) {
 	if it.Kind != model.ObjectPath || model.FindGrantor(it.Name) == "" || !c.knows(it) {
 		return
 	}
-	now, err := c.reversers[it.Reverser].Describe(ctx, it.Subject, "")
+	now, err := c.reversers[it.Reverser].Describe(ctx, it.UndoTarget, "")
 	if err != nil || now.Lasting != "" {
 		return
 	}

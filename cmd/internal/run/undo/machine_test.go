@@ -43,9 +43,9 @@ type change struct {
 	outcome    model.Status // Changed, unless it is given
 }
 
-func (c *change) subject() model.Subject {
+func (c *change) subject() model.UndoTarget {
 	ref, _ := model.ParseRef(cmp.Or(c.object, c.id))
-	return model.Subject{
+	return model.UndoTarget{
 		Object: model.Object{Kind: ref.Type, Name: ref.Name}, Part: c.part, Reverser: "table",
 		Account: c.account, IsGate: c.isGate, HasSecret: c.hasSecret,
 	}
@@ -100,21 +100,21 @@ const (
 )
 
 func (m *machine) reversers() map[string]model.Reverser {
-	describe := func(_ context.Context, s model.Subject, _ string) (model.Description, error) {
+	describe := func(_ context.Context, s model.UndoTarget, _ string) (model.Snapshot, error) {
 		switch value := m.values[nameObject(s.Object)]; {
 		case s.Part == model.PartRefresh:
-			return model.Description{}, nil
+			return model.Snapshot{}, nil
 		case s.Kind == model.ObjectCommand: // it has no sum
-			return model.Description{State: []byte(value)}, nil
+			return model.Snapshot{State: []byte(value)}, nil
 		case value == unreadable:
-			return model.Description{}, errors.New("no answer")
+			return model.Snapshot{}, errors.New("no answer")
 		case value == huge:
-			return model.Description{Lasting: "it is too large"}, nil
+			return model.Snapshot{Lasting: "it is too large"}, nil
 		default:
-			return model.Description{IsAbsent: value == "", State: []byte(value), Sum: "=" + value}, nil
+			return model.Snapshot{IsAbsent: value == "", State: []byte(value), Sum: "=" + value}, nil
 		}
 	}
-	words := func(d model.Description) []string { return strings.Fields(string(d.State)) }
+	words := func(d model.Snapshot) []string { return strings.Fields(string(d.State)) }
 	return map[string]model.Reverser{"table": {Describe: describe, ListAccounts: words, Return: func(r model.Return) model.Spec {
 		m.returns[nameObject(r.Object)] = r
 		return &restorer{m, r}
@@ -179,23 +179,23 @@ func declare(hash string, changes []change) *model.Manifest {
 	m := &model.Manifest{Hash: hash, Digests: model.ManifestDigests{Text: digestOf(hash)}}
 	for n, c := range changes {
 		ref, _ := model.ParseRef(c.id)
-		r := model.Resource{Ref: ref, Spec: declared{}, Stays: c.stays, Removal: c.isRemoval, Pins: strings.Fields(c.pins)}
+		r := model.Resource{Ref: ref, Spec: declared{}, Removal: c.isRemoval, Undo: model.Rollback{Stays: c.stays, Pins: strings.Fields(c.pins)}}
 		values := digestOf(c.id + c.to + c.part)
 		if ref.Type == model.ObjectCommand { // c.to is the effect of the command, not a declared value
 			values = digestOf(c.id)
 		}
-		r.Unevaluated, r.Evaluated = values, values
+		r.Digests.Unevaluated, r.Digests.Evaluated = values, values
 		if c.subject().Kind == model.ObjectUnit {
-			r.Footprint.Switches = []model.Subject{c.subject()}
+			r.Undo.Switches = []model.UndoTarget{c.subject()}
 		}
 		if c.isRemoval {
-			r.Off = "it is not declared"
+			r.Off = &model.Off{Reason: "it is not declared"}
 		}
 		if c.hasObject() {
-			r.Objects = []model.Claim{{Object: c.subject().Object}}
+			r.Objects.Claims = []model.Claim{{Object: c.subject().Object}}
 		}
 		if c.refreshes {
-			r.Footprint.Refresh = &model.Subject{Object: c.subject().Object, Part: model.PartRefresh, Reverser: "table", IsGate: c.isGate}
+			r.Undo.Refresh = &model.UndoTarget{Object: c.subject().Object, Part: model.PartRefresh, Reverser: "table", IsGate: c.isGate}
 		}
 		for on := range m.Resources {
 			subscribes := slices.Contains(strings.Fields(c.subscribes), changes[on].id)
@@ -219,9 +219,9 @@ func (c *change) check() model.Result {
 	switch s := c.subject(); {
 	case c.isRefresh:
 		s.Part = model.PartRefresh
-		o.Reversal.Subjects = []model.Subject{s}
+		o.Reversal.Subjects = []model.UndoTarget{s}
 	case c.hasObject():
-		o.Reversal.Subjects = []model.Subject{s}
+		o.Reversal.Subjects = []model.UndoTarget{s}
 		o.Traces = []model.Trace{{Object: s.Object}}
 	}
 	if c.forAnother != "" {

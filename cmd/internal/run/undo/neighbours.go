@@ -61,7 +61,7 @@ func (c *Checkout) hashDeclarations(resources []int) string {
 		if !isKnown {
 			return ""
 		}
-		parts = append(parts, r.ID()+string(r.Unevaluated[:])+sources)
+		parts = append(parts, r.ID()+string(r.Digests.Unevaluated[:])+sources)
 	}
 	slices.Sort(parts)
 	return c.digester.hash(strings.Join(parts, "\n"))

@@ -54,7 +54,7 @@ func NoteBlocked(resources []model.Resource, results []model.Result) []model.Pro
 	for n := range results {
 		r, o := &resources[n], &results[n]
 		switch hasCommand, lacksUndo := classifyUndo(r, o); {
-		case lacksUndo && r.Role == nil:
+		case lacksUndo && r.Origin.Role == nil:
 			irreversible = append(irreversible, o.ID)
 		case hasCommand:
 			reversible = append(reversible, o.ID)
@@ -85,13 +85,13 @@ func NoteBlocked(resources []model.Resource, results []model.Result) []model.Pro
 
 // classifyUndo reports whether a planned `exec` has an `undo` command, or cannot be rolled back.
 func classifyUndo(r *model.Resource, planned *model.Result) (hasCommand, lacksUndo bool) {
-	if r.Type != "exec" || !planned.Pending {
+	if r.Exec == nil || !planned.Pending {
 		return false, false
 	}
 	if waiting, lacksFact := r.Spec.(*model.Waiting); lacksFact {
 		return waiting.HasUndoCommand, waiting.LacksUndo
 	}
-	isCommand := func(s model.Subject) bool { return s.Part == model.Whole }
+	isCommand := func(s model.UndoTarget) bool { return s.Part == model.Whole }
 	return planned.Reversal != nil && slices.ContainsFunc(planned.Reversal.Subjects, isCommand), predictIrreversible(r, planned) != ""
 }
 

@@ -62,7 +62,7 @@ func (c *Recorder) describe(ctx context.Context, e *entry, it *item) (err error)
 			return err
 		}
 	}
-	it.Former, err = c.Reversers()[it.Reverser].Describe(ctx, it.Subject, c.record.locateCopies(it))
+	it.Former, err = c.Reversers()[it.Reverser].Describe(ctx, it.UndoTarget, c.record.locateCopies(it))
 	if err != nil || c.Portable == nil || it.Private != "" {
 		return err
 	}

@@ -16,7 +16,9 @@ type withFile struct {
 }
 
 func (w withFile) About() model.About {
-	return model.About{Sources: []string{w.path}, ProjectFiles: map[string]string{w.path: "../dist/web"}}
+	return model.About{Files: model.InputFiles{
+		Sources: []string{w.path}, ProjectFiles: map[string]string{w.path: "../dist/web"},
+	}}
 }
 
 // declareCheckout returns a manifest in a new directory. Its first resource has a file, which is missing if content is "".

@@ -67,7 +67,7 @@ func (c *Recorder) mayWriteSecret(it *item, r *model.Resource, checked *model.Re
 
 // joinShown returns the values that a report shows of a change.
 func joinShown(r *model.Resource, checked *model.Result) string {
-	return fmt.Sprint(checked.Diff, checked.Causes, r.Values)
+	return fmt.Sprint(checked.Diff, checked.Causes, r.Origin.Values)
 }
 
 // hide marks item n as possibly containing a secret.

@@ -15,19 +15,19 @@ func (c *choice) newManifest(nodes []node, creations []*model.Creation) *model.M
 		it := c.record.items[node.item]
 		ref, _ := model.ParseRef(it.ID)
 		// IgnoreFailure keeps a failure from blocking other steps. Removal makes the step run alone and receive no refresh.
-		r := model.Resource{Ref: ref, Tries: 1, IgnoreFailure: true, Removal: !it.isRefresh()}
+		r := model.Resource{Ref: ref, Removal: !it.isRefresh(), Policy: model.Policy{Tries: 1, IgnoreFailure: true}}
 		r.Sensitive = it.HasSecret || c.hides(node.item)
-		subject := it.Subject
+		subject := it.UndoTarget
 		if it.runsProgram() {
 			subject.HasSecret = r.Sensitive
 		}
 		hasFailed := false
 		if owners := c.owners[node.item]; len(owners) > 0 {
-			r.Pos, r.Instances = owners[0].Pos, owners[0].Instances
+			r.Pos, r.Origin.Instances = owners[0].Pos, owners[0].Instances
 			hasFailed = !slices.ContainsFunc(owners, func(s *step) bool { return s.outcome == outcomeChanged })
 		}
 		r.Spec = c.reversers[it.Reverser].Return(model.Return{
-			ID: it.ID, Subject: subject, Former: it.Former, Dir: c.record.locateCopies(it), Paths: paths, HasFailed: hasFailed,
+			ID: it.ID, UndoTarget: subject, Former: it.Former, Dir: c.record.locateCopies(it), Paths: paths, HasFailed: hasFailed,
 			Proofs:    proofs[model.CreationKey{Object: it.Object, Part: it.Part}],
 			IsForeign: c.drifted[node.item], IsMixed: it.isModifiedByOthers, IsAutomatic: c.order.IsAutomatic, IsForced: c.order.Force,
 		})
@@ -48,8 +48,8 @@ func listProofs(creations []*model.Creation) map[model.CreationKey][]string {
 	return proofs
 }
 
-func (c *choice) listFormerPaths() map[string]model.Description {
-	paths := map[string]model.Description{}
+func (c *choice) listFormerPaths() map[string]model.Snapshot {
+	paths := map[string]model.Snapshot{}
 	for _, n := range c.chosen {
 		if it := c.record.items[n]; it.isContent() {
 			paths[it.Name] = it.Former

@@ -226,7 +226,7 @@ func TestAUnitThatAPackageHasStartedGoesBack(t *testing.T) {
 	changes := []change{{id: "unit#web"}, {id: "unit#db"}, motd}
 	manifest := declare("", changes)
 	for n := range 2 {
-		manifest.Resources[n].Footprint.Switches = []model.Subject{changes[n].subject()}
+		manifest.Resources[n].Undo.Switches = []model.UndoTarget{changes[n].subject()}
 	}
 	recorder := m.newRecorder(m.nameRun(0), manifest)
 	m.must(recorder.WatchUnits(t.Context(), manifest))

@@ -15,10 +15,10 @@ func (c *Recorder) WatchUnits(ctx context.Context, walked *model.Manifest) error
 	}
 	for n := range walked.Resources {
 		r := &walked.Resources[n]
-		if r.Footprint.Switches == nil {
+		if r.Undo.Switches == nil {
 			continue
 		}
-		subjects := r.Footprint.Switches
+		subjects := r.Undo.Switches
 		started, err := c.Reversers()[subjects[0].Reverser].Describe(ctx, subjects[0], "")
 		if err != nil || !started.IsAbsent || started.Sum == "" { // the service resource reports service manager errors
 			continue

@@ -20,7 +20,7 @@ var (
 
 func TestTheAccountOfALeaverIsClosed(t *testing.T) {
 	dotfile := declared{id: "file#profile", path: "/home/ann/.profile", edit: func(r *model.Resource) {
-		r.Objects = append(r.Objects, model.Claim{Object: model.UserObject("ann"), Role: model.RoleNeeds})
+		r.Objects.Claims = append(r.Objects.Claims, model.Claim{Object: model.UserObject("ann"), Relation: model.ClaimNeeds})
 	}}
 	check(t, []situation{{
 		name:     "an account that is removed needs no closing",

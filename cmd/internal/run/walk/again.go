@@ -65,7 +65,7 @@ func (w *Walk) mayBecomeDue(n int) bool {
 	if o.Blocks() || o.Ignored || schedule.Purges(r) {
 		return false
 	}
-	return isStoppedByGuard(o) || len(r.Objects) == 0
+	return isStoppedByGuard(o) || len(r.Objects.Claims) == 0
 }
 
 // checkAgain reruns the Check of a finished resource. On error it returns the zero Decision.

@@ -168,10 +168,10 @@ func TestTheSecondLook(t *testing.T) {
 
 func TestTheEndOfATurn(t *testing.T) {
 	overridden := declared{id: "file#port", edit: func(r *model.Resource) {
-		r.Footprint.Review = func(context.Context, *model.Foresight) []string { return []string{"a drop-in overrides it"} }
+		r.Hooks.Review = func(context.Context, *model.Foresight) []string { return []string{"a drop-in overrides it"} }
 	}}
 	warns := declared{id: "file#conf", isDue: true, effect: model.Effect{Warnings: []string{"an attribute is lost"}}}
-	reboot := declared{id: "exec#reboot", about: model.About{Reboots: true}}
+	reboot := declared{id: "exec#reboot", about: model.About{Process: model.ProcessTraits{Reboots: true}}}
 	check(t, []situation{{
 		name:     "a setting has no effect as the whole run leaves the machine",
 		declared: []declared{overridden}, says: []string{"file#port stable", "unmet: a drop-in overrides it"},

@@ -70,7 +70,7 @@ func (w *Walk) beginBatches(ctx context.Context, isSecondLook bool, isChecked fu
 		if !ok || r.IsGuarded() { // an object must not be read before its guards have passed
 			continue
 		}
-		if r.Off != "" || !isChecked(n) {
+		if r.Off != nil || !isChecked(n) {
 			continue
 		}
 		if b.types[r.Type] == nil {

@@ -44,7 +44,7 @@ func (w *Walk) dropLastStates(results []model.Result) error {
 	}
 	var records []model.Record
 	for n := range w.declared {
-		if r := &w.declared[n]; r.Off != "" && isPruned[r.ID()] && w.opts.Memory.LastStateOf(r) != "" {
+		if r := &w.declared[n]; r.Off != nil && isPruned[r.ID()] && w.opts.Memory.LastStateOf(r) != "" {
 			records = append(records, model.Record{Kind: model.RecordLastState, Run: w.run.Report().Run, ID: r.ID()})
 		}
 	}
@@ -213,7 +213,7 @@ func (w *Walk) listPurged(results []model.Result) map[string]bool {
 	for n := range results {
 		o := &results[n]
 		hasActed := o.Status == model.Changed || o.Status == model.WouldRun
-		if !hasActed || !slices.ContainsFunc(w.node(n).Objects, ownsEntries) {
+		if !hasActed || !slices.ContainsFunc(w.node(n).Objects.Claims, ownsEntries) {
 			continue
 		}
 		for _, name := range listRemoved(o) {

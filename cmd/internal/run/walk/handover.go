@@ -169,7 +169,7 @@ func (h *handover) repeatsFailure(r *model.Resource) bool {
 		return false
 	}
 	for n := range w.declared {
-		if w.hasStatus(n, model.Changed, model.WouldRun) && len(w.declared[n].Objects) > 0 {
+		if w.hasStatus(n, model.Changed, model.WouldRun) && len(w.declared[n].Objects.Claims) > 0 {
 			return false
 		}
 	}

@@ -85,7 +85,7 @@ func (w *Walk) findPurge(dir int) int {
 // foundNothingToDo reports whether node n is enabled and its Check found no change to make.
 func (w *Walk) foundNothingToDo(n int) bool {
 	o := &w.Decisions[n]
-	return o.Status == model.Stable && !o.Acted && w.node(n).Off == "" && !w.isPartOfPair(n)
+	return o.Status == model.Stable && !o.Acted && w.node(n).Off == nil && !w.isPartOfPair(n)
 }
 
 // hasBecomeDue rechecks finished resource n, and reports whether it needs a change now. A directory's purge is rechecked
@@ -165,7 +165,7 @@ func (w *Walk) markOvertakersMayRun(ctx context.Context) {
 
 // reliesOnAbsence reports whether node n is unchanged only because a guard skips it, or because there is nothing to remove.
 func (w *Walk) reliesOnAbsence(ctx context.Context, n int) bool {
-	removes := slices.ContainsFunc(w.node(n).Objects, func(c model.Claim) bool { return c.Role == model.RoleRemoves })
+	removes := slices.ContainsFunc(w.node(n).Objects.Claims, func(c model.Claim) bool { return c.Relation == model.ClaimRemoves })
 	if removes || w.kindOf(n) == schedule.KindPurge || isStoppedByGuard(&w.Decisions[n]) {
 		return true
 	}

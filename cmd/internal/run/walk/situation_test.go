@@ -204,8 +204,8 @@ func orderManifest(m *model.Manifest) {
 		r := &m.Resources[n]
 		for on := range m.Resources {
 			if repository := &m.Resources[on]; r.Type == "package" && repository.Type == "repository" {
-				r.Objects = append(r.Objects, model.Claim{Object: packages.Repository(""), Role: model.RoleNeeds})
-				repository.Objects = append(repository.Objects, model.Claim{Object: packages.Repository(""), Role: model.RoleProvides})
+				r.Objects.Claims = append(r.Objects.Claims, model.Claim{Object: packages.Repository(""), Relation: model.ClaimNeeds})
+				repository.Objects.Claims = append(repository.Objects.Claims, model.Claim{Object: packages.Repository(""), Relation: model.ClaimProvides})
 				r.Upstream = append(r.Upstream, model.Edge{On: on, By: model.ByObject})
 			}
 		}
@@ -217,21 +217,21 @@ func orderManifest(m *model.Manifest) {
 }
 
 func (d *declared) makeResource() model.Resource {
-	r := model.Resource{Tries: 1, Spec: d}
+	r := model.Resource{Spec: d, Policy: model.Policy{Tries: 1}}
 	r.Ref, _ = model.ParseRef(d.id)
 	object := d.m.findObject(d.id, d.path)
 	if object.Kind != "" {
-		r.Objects = []model.Claim{{Object: object, Role: model.RoleOwns}}
+		r.Objects.Claims = []model.Claim{{Object: object, Relation: model.ClaimOwns}}
 	}
 	if d.purges {
-		r.Footprint.Directory, r.Footprint.Purge = true, &purge{dir: object.Name, m: d.m}
-		r.Objects = append(r.Objects, model.Claim{Object: object, Part: model.PartEntries, Role: model.RoleOwns})
+		r.Path = &model.Path{IsDirectory: true, Purge: &purge{dir: object.Name, m: d.m}}
+		r.Objects.Claims = append(r.Objects.Claims, model.Claim{Object: object, Part: model.PartEntries, Relation: model.ClaimOwns})
 	}
 	if d.edit != nil {
 		d.edit(&r)
 	}
-	for i, name := range r.Footprint.Uses {
-		r.Footprint.Uses[i] = d.m.locate(name)
+	for i, name := range r.Objects.Uses {
+		r.Objects.Uses[i] = d.m.locate(name)
 	}
 	return r
 }
@@ -388,7 +388,7 @@ var (
 func ignoreFailure(r *model.Resource) { r.IgnoreFailure = true }
 
 func uses(path string) func(*model.Resource) {
-	return func(r *model.Resource) { r.Footprint.Uses = []string{path} }
+	return func(r *model.Resource) { r.Objects.Uses = []string{path} }
 }
 
 func traces(how model.TraceKind, o model.Object) model.Decision {

@@ -24,7 +24,7 @@ func (w *Walk) refuseStale(t *engine.Task) *model.Result {
 	if len(r.Upstream) == 0 || r.IsCloser() || !w.run.HasApplied.Load() {
 		return nil
 	}
-	isIdle := r.Footprint.IsRefreshOnly && t.Ask.Refresh == model.No
+	isIdle := r.IsRefreshOnly() && t.Ask.Refresh == model.No
 	if isIdle || t.Ask.IsRepeated {
 		return nil
 	}
@@ -42,10 +42,10 @@ func (w *Walk) describeStale(r *model.Resource) string {
 		}
 		return path
 	}
-	if path := r.Footprint.Template; path != "" && hasOtherContent(path, p.Files.Read[path]) {
+	if path := r.Origin.Template; path != "" && hasOtherContent(path, p.Files.Read[path]) {
 		return fmt.Sprintf("its template %s has changed since settle read it; apply again", show(path))
 	}
-	for _, id := range r.Footprint.FileFacts {
+	for _, id := range r.Origin.FileFacts {
 		versions := p.Facts.Readings[id].Files
 		for _, path := range slices.Sorted(maps.Keys(versions)) {
 			if inputs.ReadVersion(path) != versions[path] {

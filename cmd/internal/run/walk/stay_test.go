@@ -21,8 +21,8 @@ func TestARemovalActs(t *testing.T) {
 	}, {
 		name: "a resource that is switched off names its condition",
 		declared: []declared{{id: "file#old", edit: func(r *model.Resource) {
-			r.Off, r.Objects = "skipped (when): var.on", nil
-			r.OffBy = model.OffCause{Property: "when", Condition: "var.on"}
+			r.Off, r.Objects.Claims = &model.Off{Reason: "skipped (when): var.on"}, nil
+			r.Off.Cause = model.OffCause{Property: "when", Condition: "var.on"}
 		}}},
 		departed: []departed{oldFile},
 		acts:     "remove file#old", says: []string{"its condition no longer holds: var.on"},
@@ -60,7 +60,7 @@ func TestAnObjectStays(t *testing.T) {
 	}, {
 		name: "a command whose when is false needs nothing",
 		declared: []declared{{id: "exec#job", edit: func(r *model.Resource) {
-			r.Off, r.Footprint.Uses = "when is false", []string{"/srv/old"}
+			r.Off, r.Objects.Uses = &model.Off{Reason: "when is false"}, []string{"/srv/old"}
 		}}},
 		departed: []departed{oldFile}, acts: "remove file#old",
 	}, {

@@ -21,7 +21,7 @@ type stoppedCommands struct {
 }
 
 func (s *stoppedCommands) add(r *model.Resource, f failure) {
-	if !f.result.IsWorkLeft || !r.Footprint.IsCommand {
+	if !f.result.IsWorkLeft || !r.IsCommand() {
 		return
 	}
 	s.mu.Lock()
@@ -59,10 +59,10 @@ func (w *Walk) trackStopped(watch engine.Watch) engine.Watch {
 }
 
 func findOutermostInstance(r *model.Resource) string {
-	if len(r.Instances) == 0 {
+	if len(r.Origin.Instances) == 0 {
 		return ""
 	}
-	return r.Instances[0]
+	return r.Origin.Instances[0]
 }
 
 // waitForStoppedCommand returns why declared resource n must not delete files, or the zero Stay.
@@ -78,7 +78,7 @@ func (w *Walk) waitForStoppedCommand(n int) prune.Stay {
 
 // delayAbsent returns a skipped result if t is a `file` with `ensure: absent` that has to wait, or nil.
 func (w *Walk) delayAbsent(t *engine.Task) *model.Result {
-	if !t.Resource.Footprint.Absent || t.Resource.Removal {
+	if !t.Resource.IsAbsent() || t.Resource.Removal {
 		return nil
 	}
 	stay := w.waitForStoppedCommand(t.Index)

@@ -97,7 +97,7 @@ func (w *Walk) addDeclaredUses(u *uses) {
 	for i := range w.whole.Resources {
 		r := &w.whole.Resources[i]
 		if !r.IsDisabled() {
-			for _, name := range r.Footprint.Uses {
+			for _, name := range r.Objects.Uses {
 				w.addUse(u, model.PathObject(name), r.ID())
 			}
 			w.addGeneratedUses(u, r)
@@ -110,18 +110,18 @@ func (w *Walk) addDeclaredUses(u *uses) {
 
 // addGeneratedUses adds the orphaned files that a pattern under `generates` of r matches.
 func (w *Walk) addGeneratedUses(u *uses, r *model.Resource) {
-	if r.Footprint.Generates == nil {
+	if r.Generates() == nil {
 		return
 	}
 	for _, l := range w.pruning.records.Leftovers {
-		if l.Kind == model.ObjectPath && r.Footprint.Generates.Contains(l.Name, false) {
+		if l.Kind == model.ObjectPath && r.Generates().Contains(l.Name, false) {
 			w.addUse(u, model.PathObject(l.Name), r.ID())
 		}
 	}
 }
 
 func isLink(r *model.Resource) bool {
-	return r.Footprint.Leaf && len(r.Footprint.Uses) > 0 && len(r.Objects) > 0
+	return r.IsLeaf() && len(r.Objects.Uses) > 0 && len(r.Objects.Claims) > 0
 }
 
 // addNeeds adds the uses that resource types read from the machine, such as the account that a unit runs as.

@@ -137,7 +137,7 @@ func (g *gateReturn) judgeSudo(ctx context.Context, caller string, groups []stri
 			best = max(best, rank(rule))
 		}
 	}
-	now, _ := g.paths.Describe(ctx, g.ret.Subject, "") // Check has just read the file successfully
+	now, _ := g.paths.Describe(ctx, g.ret.UndoTarget, "") // Check has just read the file successfully
 	for _, rule := range now.Grants {
 		if rank(rule) > 0 && !slices.Contains(returning, rule) {
 			isNeeded = isNeeded || rank(rule) > best

@@ -65,7 +65,7 @@ func (c *Cache) Read(now model.Moment) Config {
 func Read(file, dir string) Config { return Overlay(nil).Read(file, dir) }
 
 // Overlay maps paths to contents that are read instead of the files on disk.
-type Overlay map[string]model.Description
+type Overlay map[string]model.Snapshot
 
 // Read is like the function [Read], but applies the overlay.
 func (p Overlay) Read(file, dir string) Config { return p.read(file, dir, nil, 0) }

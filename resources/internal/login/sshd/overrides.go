@@ -37,7 +37,7 @@ func Foresee(dir string, ahead *model.Foresight) Overlay {
 		case o.Unknown && model.FindGrantor(o.Name) != "":
 			return nil
 		case o.Absent:
-			left[o.Name] = model.Description{}
+			left[o.Name] = model.Snapshot{}
 		case o.Content != nil && model.FindGrantor(o.Name) != "":
 			content, _ := o.Content() // the file's resource reports the error
 			left[o.Name] = kit.DescribeContent(content)

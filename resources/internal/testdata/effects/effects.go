@@ -190,7 +190,7 @@ func (x *trial) checkRestore(o observation) {
 		return
 	}
 	subject := o.reversal.Subjects[0]
-	if seen, _, _ := x.start(x.table.Reversers[subject.Reverser].Return(model.Return{Subject: subject})); seen != o.texts[process] {
+	if seen, _, _ := x.start(x.table.Reversers[subject.Reverser].Return(model.Return{UndoTarget: subject})); seen != o.texts[process] {
 		x.require(restore, "in a stored undo")
 	}
 }
@@ -204,7 +204,7 @@ func (x *trial) checkWaiting(before, after observation) {
 	if strings.HasPrefix(x.To, "{") {
 		value = "{NAME: " + value + "}"
 	}
-	if r := x.load(value, "facts: {late: {file: late}}\n"); !strings.Contains(encode(r.Spec.About().Surroundings), "depends on a fact") {
+	if r := x.load(value, "facts: {late: {file: late}}\n"); !strings.Contains(encode(r.Spec.About().Shown.Surroundings), "depends on a fact") {
 		x.require(waiting, "in a plan")
 	}
 }

@@ -88,15 +88,15 @@ func (x *trial) observe(value, content string) observation {
 	seen, environ, effect := x.start(r.Spec)
 	about, report := r.Spec.About(), model.NewResourceReport(r, &model.Result{}, nil)
 	var sources []string
-	for _, path := range about.Sources {
-		if !slices.Contains(about.Inputs, path) {
+	for _, path := range about.Files.Sources {
+		if !slices.Contains(about.Files.Inputs, path) {
 			x.t.Errorf("About.Inputs lacks the source %s, so ssh does not send it, and nothing warns if others may write it", path)
 		}
 		data, _ := os.ReadFile(path) // settle too omits a source that it cannot read
 		sources = append(sources, string(data))
 	}
 	return observation{
-		environ: append(environ, about.Environ...), reversal: d.Reversal, surroundings: about.Surroundings,
+		environ: append(environ, about.Shown.Environ...), reversal: d.Reversal, surroundings: about.Shown.Surroundings,
 		texts: map[string]string{
 			process: seen, rerun: effect.LastState, plan: encode(x.hash, sources), undo: encode(d.Reversal),
 			row: encode(report.Command, report.Brief.Surroundings),

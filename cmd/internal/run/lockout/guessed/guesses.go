@@ -90,8 +90,8 @@ func (g *guesser) isOrphaned(o model.Object) bool {
 	if !slices.ContainsFunc(g.run.Memory.Creations, func(c *model.Creation) bool { return c.Object == o }) {
 		return false
 	}
-	owns := func(c model.Claim) bool { return c.Object == o && c.Role == model.RoleOwns }
+	owns := func(c model.Claim) bool { return c.Object == o && c.Relation == model.ClaimOwns }
 	return !slices.ContainsFunc(g.run.Project.Whole.Resources, func(r model.Resource) bool {
-		return r.Off == "" && slices.ContainsFunc(r.Objects, owns)
+		return r.Off == nil && slices.ContainsFunc(r.Objects.Claims, owns)
 	})
 }

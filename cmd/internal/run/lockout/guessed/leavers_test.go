@@ -34,13 +34,13 @@ func parseGrants(file, rules string) (grants []model.Grant) {
 
 func edit(file, former, present string) undo.Change {
 	return undo.Change{
-		Subject: model.Subject{Object: model.PathObject(file)}, IsChanged: true,
+		Subject: model.UndoTarget{Object: model.PathObject(file)}, IsChanged: true,
 		Former: parseGrants(file, former), Present: parseGrants(file, present),
 	}
 }
 
 func changeAccount(user string, revokes bool) undo.Change {
-	return undo.Change{Subject: model.Subject{Object: model.UserObject(user), Account: user, Revokes: revokes}, IsChanged: true}
+	return undo.Change{Subject: model.UndoTarget{Object: model.UserObject(user), Account: user, Revokes: revokes}, IsChanged: true}
 }
 
 func feedWorse(c undo.Change) undo.Change {

@@ -87,12 +87,12 @@ func (m *machine) newGuesses() guessed.Guesses {
 			return m.firewall
 		},
 	}}
-	describe := func(_ context.Context, s model.Subject, _ string) (model.Description, error) {
+	describe := func(_ context.Context, s model.UndoTarget, _ string) (model.Snapshot, error) {
 		grants, isReadable := m.grants[s.Name]
 		if !isReadable {
-			return model.Description{}, errors.New("it cannot be read")
+			return model.Snapshot{}, errors.New("it cannot be read")
 		}
-		return model.Description{Grants: grants}, nil
+		return model.Snapshot{Grants: grants}, nil
 	}
 	run := &scope.Run{
 		Project: &scope.Project{Loaded: &project.Loaded{Whole: &model.Manifest{}, Types: types}}, Memory: &model.Memory{},

@@ -51,7 +51,7 @@ func (u *StrictHold) ListOwners(whole *model.Manifest) (ids []string) {
 	}
 	for i := range whole.Resources {
 		r := &whole.Resources[i]
-		if r.Off == "" && slices.ContainsFunc(r.Objects, isHeld) {
+		if r.Off == nil && slices.ContainsFunc(r.Objects.Claims, isHeld) {
 			ids = append(ids, r.ID())
 		}
 	}
@@ -87,11 +87,11 @@ func wouldAct(o *model.Result) bool {
 }
 
 // listFilesOf returns the files of grantor ("sshd" or "sudo") that a resource would change.
-func listFilesOf(grantor string, o *model.Result) []model.Subject {
+func listFilesOf(grantor string, o *model.Result) []model.UndoTarget {
 	if o.Reversal == nil {
 		return nil
 	}
-	isOther := func(s model.Subject) bool { return model.FindGrantor(s.Name) != grantor }
+	isOther := func(s model.UndoTarget) bool { return model.FindGrantor(s.Name) != grantor }
 	return slices.DeleteFunc(slices.Clone(o.Reversal.Subjects), isOther)
 }
 
@@ -101,13 +101,13 @@ func (u *StrictHold) changesRules(ctx context.Context, o *model.Result) bool {
 	if len(listFilesOf("sshd", o)) > 0 {
 		return true
 	}
-	return slices.ContainsFunc(listFilesOf("sudo", o), func(file model.Subject) bool {
+	return slices.ContainsFunc(listFilesOf("sudo", o), func(file model.UndoTarget) bool {
 		return o.Action != model.ActionRemove || u.mayBeNeeded(ctx, file)
 	})
 }
 
 // mayBeNeeded reports whether a remaining admin may depend on a sudoers file.
-func (u *StrictHold) mayBeNeeded(ctx context.Context, file model.Subject) bool {
+func (u *StrictHold) mayBeNeeded(ctx context.Context, file model.UndoTarget) bool {
 	now, err := u.guesser.machine.Reversers()[file.Reverser].Describe(ctx, file, "")
 	if err != nil {
 		return true

@@ -43,7 +43,7 @@ func TestWhichRunMightNotNoticeALockOut(t *testing.T) {
 
 func plan(id, path string, action model.Action) model.Result {
 	o := model.Result{ID: id, Status: model.WouldRun, Action: action}
-	o.Reversal = &model.Reversal{Subjects: []model.Subject{{Object: model.PathObject(path)}}}
+	o.Reversal = &model.Reversal{Subjects: []model.UndoTarget{{Object: model.PathObject(path)}}}
 	return o
 }
 
@@ -114,7 +114,10 @@ func TestWhatARunThatSeesLessPrunes(t *testing.T) {
 func TestWhichResourcesARunThatSeesLessPlans(t *testing.T) {
 	whole := &model.Manifest{}
 	for _, path := range []string{pam, sudoers, "/etc/motd"} {
-		whole.Resources = append(whole.Resources, model.Resource{Ref: model.Ref{Type: "file", Name: path}, Objects: []model.Claim{{Object: model.PathObject(path)}}})
+		whole.Resources = append(whole.Resources, model.Resource{
+			Ref:     model.Ref{Type: "file", Name: path},
+			Objects: model.Objects{Claims: []model.Claim{{Object: model.PathObject(path)}}},
+		})
 	}
 	expect(t, "the owners", strings.Join(newUnseen().ListOwners(whole), " "), "file#"+pam+" file#"+sudoers)
 }

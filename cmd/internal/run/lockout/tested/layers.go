@@ -29,7 +29,7 @@ var (
 )
 
 // FindLayer returns the rollback stage of an object, based on its kind and name.
-func FindLayer(s model.Subject) undo.Layer {
+func FindLayer(s model.UndoTarget) undo.Layer {
 	isSoftware := slices.Contains([]string{model.ObjectPath, model.ObjectUnit, model.ObjectPackage}, s.Kind)
 	switch {
 	case !s.IsGate || s.Kind == model.ObjectCommand || ofClient().MatchString(s.Name):

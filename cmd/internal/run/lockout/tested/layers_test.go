@@ -8,18 +8,18 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-func makeGate(kind, name string) model.Subject {
-	return model.Subject{Object: model.Object{Kind: kind, Name: name}, IsGate: true}
+func makeGate(kind, name string) model.UndoTarget {
+	return model.UndoTarget{Object: model.Object{Kind: kind, Name: name}, IsGate: true}
 }
 
 func TestTheLayerOfAnObject(t *testing.T) {
-	path := func(name string) model.Subject { return makeGate(model.ObjectPath, name) }
-	ofAna := func(name string, isKey bool) model.Subject {
-		return model.Subject{Object: model.PathObject(name), IsGate: true, Account: "ana", IsKey: isKey}
+	path := func(name string) model.UndoTarget { return makeGate(model.ObjectPath, name) }
+	ofAna := func(name string, isKey bool) model.UndoTarget {
+		return model.UndoTarget{Object: model.PathObject(name), IsGate: true, Account: "ana", IsKey: isKey}
 	}
 	for _, c := range []struct {
 		name     string
-		subject  model.Subject
+		subject  model.UndoTarget
 		want     undo.Layer
 		isOfSSHD bool
 	}{
@@ -40,7 +40,7 @@ func TestTheLayerOfAnObject(t *testing.T) {
 		{"the settings of the client", path("/etc/ssh/ssh_config.d/proxy.conf"), tested.LayerRest, false},
 		{"the hosts that the client knows", path("/etc/ssh/ssh_known_hosts"), tested.LayerRest, false},
 		{"a command", makeGate(model.ObjectCommand, "exec#ssh"), tested.LayerRest, false},
-		{"a file that closes no login", model.Subject{Object: model.PathObject("/etc/motd")}, tested.LayerRest, false},
+		{"a file that closes no login", model.UndoTarget{Object: model.PathObject("/etc/motd")}, tested.LayerRest, false},
 	} {
 		if got, isOfSSHD := tested.FindLayer(c.subject), tested.IsOfSSHD(undo.Change{Subject: c.subject}); got != c.want || isOfSSHD != c.isOfSSHD {
 			t.Errorf("%s: got layer %d, of sshd %t; want %d, %t", c.name, got, isOfSSHD, c.want, c.isOfSSHD)
@@ -49,10 +49,10 @@ func TestTheLayerOfAnObject(t *testing.T) {
 }
 
 func TestWhatRefreshesTheNetworkBelongsToIt(t *testing.T) {
-	plain, sudoers := model.Subject{Object: model.PathObject("/srv/rules")}, makeGate(model.ObjectPath, "/etc/sudoers")
+	plain, sudoers := model.UndoTarget{Object: model.PathObject("/srv/rules")}, makeGate(model.ObjectPath, "/etc/sudoers")
 	for _, c := range []struct {
 		name      string
-		file      model.Subject
+		file      model.UndoTarget
 		unit      string
 		isRefresh bool
 		want      undo.Layer
