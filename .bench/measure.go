@@ -22,6 +22,7 @@ type program struct {
 	name     string // in the table
 	argv     []string
 	prepare  func() error // before each run, not measured
+	verify   func() error // after each run, not measured: fails if the work was not done
 	want     string       // what its standard output has to hold when the work was done
 	exit     int          // the exit code that it has to end with
 	isPrimed bool         // prepare is its own first run, so the last release needs one too
@@ -31,7 +32,8 @@ type program struct {
 // sample is one measured run.
 type sample struct {
 	wall, cpu time.Duration
-	rss       int64 // peak, of the program or of the largest of its children, in bytes
+	user      time.Duration // the part of cpu outside the kernel; not valid in a disposable machine
+	rss       int64         // peak, of the program or of the largest of its children, in bytes
 	counts    counts
 }
 
@@ -190,6 +192,7 @@ func (l *lab) once(ctx context.Context, p *program) (sample, error) {
 		return sample{}, fmt.Errorf("%w: %s", err, complained.last)
 	}
 	s, code, err := read(out)
+	s.user = cmd.ProcessState.UserTime() // includes the child of the launcher
 	switch {
 	case err != nil:
 		return s, err
@@ -200,7 +203,26 @@ func (l *lab) once(ctx context.Context, p *program) (sample, error) {
 	case isCounted:
 		s.counts, err = readCounts(out + ".calls")
 	}
+	if err == nil && p.verify != nil {
+		err = p.verify()
+	}
 	return s, err
+}
+
+// expect returns a function that runs a command unmeasured, and fails unless the command succeeds and prints want.
+func (l *lab) expect(want string, argv ...string) func() error {
+	return func() error {
+		cmd := exec.CommandContext(context.Background(), argv[0], argv[1:]...)
+		cmd.Dir, cmd.Env = l.dir, l.env
+		out, err := cmd.CombinedOutput()
+		if err == nil && !bytes.Contains(out, []byte(want)) {
+			err = fmt.Errorf("it did not say %q", want)
+		}
+		if err != nil {
+			return fmt.Errorf("%s: %w\n%s", cmd, err, out[max(0, len(out)-tailSize):])
+		}
+		return nil
+	}
 }
 
 // read returns what the launcher has written.

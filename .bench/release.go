@@ -4,9 +4,11 @@ package main
 
 import (
 	"context"
+	"fmt"
 	"os/exec"
 	"path/filepath"
 	"slices"
+	"strings"
 )
 
 const released = "settle, last release"
@@ -62,4 +64,31 @@ func (l *lab) buildRelease(ctx context.Context) error {
 	}
 	l.last = filepath.Join(dir, "settle")
 	return nil
+}
+
+// eachVersion returns a program for settle and, if there is one, for the last release. Cases use it when each version
+// needs its own state.
+func (l *lab) eachVersion(call func(name, settle string) program) []program {
+	list := []program{call(settled, l.settle)}
+	if l.last != "" {
+		list = append(list, call(released, l.last))
+	}
+	return list
+}
+
+// formatBesideRelease returns a table of settle's figures divided by the last release's, or "" if none was timed.
+func formatBesideRelease(rs results) string {
+	var rows strings.Builder
+	for _, r := range rs {
+		before := rs.find(r.name, r.n, released)
+		if isSubject(r.program) && before != nil {
+			fmt.Fprintf(&rows, "| %s | %d | %s | %s | %s | %d |\n", r.name, r.n, times(ratio(r, before, cpu)),
+				times(ratio(r, before, wall)), times(ratio(r, before, rss)), min(len(r.samples), len(before.samples)))
+		}
+	}
+	if rows.Len() == 0 {
+		return ""
+	}
+	return "### Times the last release\n\n| case | N | CPU | wall | peak RSS | runs |\n|---|--:|--:|--:|--:|--:|\n" +
+		rows.String() + "\n"
 }

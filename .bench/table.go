@@ -35,6 +35,7 @@ func (r *result) median(of func(sample) float64) float64 {
 
 func wall(s sample) float64 { return s.wall.Seconds() }
 func cpu(s sample) float64  { return s.cpu.Seconds() }
+func user(s sample) float64 { return s.user.Seconds() }
 func rss(s sample) float64  { return float64(s.rss) / 1e6 }
 
 // ratio returns how much more one program took than another, by the median of

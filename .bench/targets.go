@@ -48,6 +48,18 @@ var targets = []target{
 	against("sources-fresh", settled, oneCommand, 1.2),
 	against("sources-fresh", settled, turborepo, 0.9),
 	against("task", settled, "go-task", 1),
+	inCPU("task", 1, settled, "just", 3.2),
+	inCPU("task", 1, underTasks, "just", 2.5),
+	inCPU("tree", 0, settled, byCopy, 8),
+	{name: "large-file", what: "user CPU of settle, times " + byHashing, limit: 2, value: func(rs results) float64 {
+		// The kernel's time for the copies varies threefold.
+		return ratio(rs.find("large-file", 0, settled), rs.find("large-file", 0, byHashing), user)
+	}},
+	inCPU("steps", 0, settled, asPattern, 1.5),
+	inCPU("words", 0, settled, byBash, 3),
+	inCPU("lookups", 0, settled, withEachValue, 1.5),
+	inCPU("task-owed", 0, settled, withFewerCalls, 1.15),
+	inCPU("task-owed-checks", 0, settled, withFewerCalls, 1.15),
 	against("task-later", settled, withNewState, 1.15),
 	{name: "builds", what: "300 builds, times 30", limit: 12, value: func(rs results) float64 {
 		return rs.median("builds", 300, settled, wall) / rs.median("builds", 30, settled, wall)
@@ -58,6 +70,7 @@ var targets = []target{
 	against("chain", settled, "go-task", 1),
 	against("sleep", settled, "go-task", 1),
 	against("converged", settled, inGo, 1.7),
+	inCPU("converged", 10_000, settled, inGo, 2.6),
 	most("converged", 10_000, "10,000 commands, seconds", wall, 1),
 	most("converged", 10_000, "10,000 commands, MB", rss, 100),
 	against("start", settled, released, 1),
@@ -73,6 +86,12 @@ func against(name, program, base string, limit float64) target {
 	return target{name: name, what: program + ", times " + base, limit: limit, value: func(rs results) float64 {
 		return ratio(rs.find(name, 0, program), rs.find(name, 0, base), wall)
 	}}
+}
+
+// inCPU returns a target for the CPU time of program divided by base, at size n, or at the largest size if n is 0.
+func inCPU(name string, n int, program, base string, limit float64) target {
+	value := func(rs results) float64 { return ratio(rs.find(name, n, program), rs.find(name, n, base), cpu) }
+	return target{name: name, what: "CPU of " + program + ", times " + base, limit: limit, value: value}
 }
 
 // againstRelease returns a target for settle's wall time relative to the last release, at size n.

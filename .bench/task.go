@@ -4,12 +4,13 @@ package main
 
 import (
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
-	"strconv"
+	"slices"
 )
 
-const withNewState = "settle, new state"
+const withNewState, underTasks = "settle, new state", "settle, under tasks"
 
 // listEchoes returns n commands, each of which prints "ran-" and its name.
 func listEchoes(n int) []node {
@@ -29,8 +30,26 @@ func oneTask(l *lab, n int) ([]program, error) {
 	}
 	name := id(n / 2)
 	want := "ran-" + name
-	argv := []string{l.settle, "task", "--state-dir", filepath.Join(l.dir, "state-task-"+strconv.Itoa(n)), "--file", manifest, name}
-	list := []program{l.spawn(inC, 1, 1, "/bin/echo", want), {name: settled, argv: argv, want: want, prepare: l.prime(argv)}}
+	text := []byte("tasks:\n")
+	for _, r := range nodes {
+		text = fmt.Appendf(text, "  %s: %s\n", r.name, r.command)
+	}
+	recipes, err := l.write("settle", "tasks", n, "settle.yaml", string(text))
+	if err != nil {
+		return nil, err
+	}
+	calls := 60 // enough to fill the history
+	if l.quick {
+		calls = 1
+	}
+	// Each program has its own state: an undo record of the last release would make settle keep records too.
+	call := func(label, settle, file string) program {
+		argv := []string{settle, "task", "--state-dir", filepath.Join(filepath.Dir(file), label), "--file", file, name}
+		return program{name: label, argv: argv, want: want, prepare: l.primeOften(argv, calls)}
+	}
+	list := slices.Concat([]program{l.spawn(inC, 1, 1, "/bin/echo", want)},
+		l.eachVersion(func(label, settle string) program { return call(label, settle, manifest) }),
+		[]program{call(underTasks, l.settle, recipes)})
 	for _, p := range l.peers {
 		if !p.byName {
 			continue
