@@ -5,9 +5,9 @@ import "context"
 // Batchable is a Spec whose type can read the current state of many resources in one call, ahead of their Check. Resources
 // with a guard or an unread fact have a different Spec, and so are not Batchable.
 type Batchable interface {
-	// ReadBatch reads the state of several resources of one type, and returns a result for each, in order. isSecondLook is
+	// ReadBatch reads the state of several resources of one type, and returns a result for each, in order. isRecheck is
 	// set for the recheck at the end of an apply.
-	ReadBatch(ctx context.Context, batch []Batchable, isSecondLook bool) []BatchAnswer
+	ReadBatch(ctx context.Context, batch []Batchable, isRecheck bool) []BatchAnswer
 }
 
 // BatchAnswer is the result of Batchable.ReadBatch for one resource. The zero value means no result.

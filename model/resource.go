@@ -168,9 +168,9 @@ type Hooks struct {
 	CheckAhead AheadCheck
 	// Review returns reasons why the resource will have no effect at the end of the run, such as an overridden
 	// setting. In a plan, ahead has the predictions of all resources. Each finding is reported as unmet.
-	Review func(ctx context.Context, ahead *Foresight) []string
+	Review func(ctx context.Context, ahead *PlannedState) []string
 	// Advise is like Review, but only a plan calls it, and its findings are notes.
-	Advise func(ctx context.Context, ahead *Foresight) []string
+	Advise func(ctx context.Context, ahead *PlannedState) []string
 	// ListScripts returns the absolute paths in the project that a command may start, unless `inputs` lists or
 	// excludes them. It reads no file.
 	ListScripts func() []string

@@ -64,7 +64,7 @@ func (s *site) apply(text string) (lasting string) {
 		if err != nil || !d.Act || d.Reversal == nil {
 			s.Fatalf("%s: %v, %+v", m.Resources[n].ID(), err, d)
 		}
-		for _, subject := range d.Reversal.Subjects {
+		for _, subject := range d.Reversal.Targets {
 			former, err := table.Reversers["path"].Describe(s.Context(), subject, s.state)
 			s.must(err)
 			if !slices.ContainsFunc(s.returns, func(r model.Return) bool { return r.Object == subject.Object }) {

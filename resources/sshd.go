@@ -92,7 +92,7 @@ func watchSSHD(t model.Type, server service.SSHD, adviser sshdAdviser) model.Typ
 }
 
 // review returns the overridden settings and the lost ports of an sshd configuration file, or of the part of it in text.
-func (a sshdAdviser) review(file string, text *string, ahead *model.Foresight) []string {
+func (a sshdAdviser) review(file string, text *string, ahead *model.PlannedState) []string {
 	findings := sshd.FindOverrides(file, text, ahead, a.isDeclared)
 	if ahead.ChangesBelow("/etc") || !startsBySocket() { // a planned change may move sshd or its socket
 		return findings

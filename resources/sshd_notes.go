@@ -36,7 +36,7 @@ func (a sshdAdviser) watch(b *model.Body, file string, text *string) {
 	}
 	d := sshd.Declaration{File: file, Text: text}
 	d.IsPlaced = text != nil && b.Text("insert_after") != ""
-	b.Hooks.Review = func(ctx context.Context, ahead *model.Foresight) []string {
+	b.Hooks.Review = func(ctx context.Context, ahead *model.PlannedState) []string {
 		findings := a.review(file, text, ahead)
 		if !d.IsOfThisMachine() || ahead.ChangesBelow(sshd.Dir) { // sshd and systemd know only the present files
 			return findings
@@ -44,7 +44,7 @@ func (a sshdAdviser) watch(b *model.Body, file string, text *string) {
 		return slices.Concat(findings, d.FindIneffective(ctx, a.env), a.compareWithSocket(ctx, d.ListListenAddresses()))
 	}
 	if d.IsOfThisMachine() {
-		b.Hooks.Advise = func(ctx context.Context, ahead *model.Foresight) []string {
+		b.Hooks.Advise = func(ctx context.Context, ahead *model.PlannedState) []string {
 			return guess.ForeseeClosedLogin(ctx, a.env, a.accounts, d, ahead)
 		}
 	}

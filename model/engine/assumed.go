@@ -26,7 +26,7 @@ func (w *walk) countAssumed(r *model.Resource, refreshedBy []string) (count int)
 }
 
 // actsOnlyForRefresh reports whether a refreshed resource has no other known reason to act.
-func actsOnlyForRefresh(t *Task, d *model.Decision) bool {
+func actsOnlyForRefresh(t *Node, d *model.Decision) bool {
 	r := t.Resource
 	switch {
 	case r.IsRefreshOnly():

@@ -43,7 +43,7 @@ func explainRefresh(ask model.Ask) string {
 	return model.RefreshReason(ask)
 }
 
-func (w *walk) adaptCloser(p *pair, t Task) Task {
+func (w *walk) adaptCloser(p *pair, t Node) Node {
 	if lacksFact(t.Resource) {
 		return t
 	}
@@ -95,7 +95,7 @@ func (w *walk) findStrayInside(p *pair) *model.StrayProcess {
 }
 
 // actAsCloser calls act for the closer of an open pair. Neither the end of ctx nor an unwritable journal stops it at once.
-func (w *walk) actAsCloser(ctx context.Context, t Task, act Act) (model.Result, Rest) {
+func (w *walk) actAsCloser(ctx context.Context, t Node, act Act) (model.Result, Rest) {
 	late, release := w.withGrace(ctx)
 	defer release()
 	o, rest := act(late, t)
@@ -184,7 +184,7 @@ func (w *walk) closeNow(ctx context.Context, p *pair) {
 		w.noteStart(p.closer)
 	}
 	msg := message{n: p.closer}
-	msg.result, msg.rest = w.act(ctx, w.task(p.closer))
+	msg.result, msg.rest = w.act(ctx, w.newNode(p.closer))
 	if msg.rest != nil {
 		w.records = append(w.records, w.beginRecord(msg))
 		w.append(w.needsSync(msg))
@@ -195,7 +195,7 @@ func (w *walk) closeNow(ctx context.Context, p *pair) {
 
 // listOwedClosers returns the closers that have to run before p opens again, because an earlier run left it open: the
 // owed closers of inner pairs, and then its own.
-func (w *walk) listOwedClosers(p *pair) (tasks []Task) {
+func (w *walk) listOwedClosers(p *pair) (closers []Node) {
 	if len(p.owed) == 0 {
 		return nil
 	}
@@ -205,10 +205,10 @@ func (w *walk) listOwedClosers(p *pair) (tasks []Task) {
 		if !w.mustClose(n) || !w.canClose(inner) || inner != p && !slices.Contains(w.pairs.around[inner.opener], p) {
 			continue
 		}
-		t := Task{Resource: &w.m.Resources[n], Index: n, ID: inner.Closer, Ask: model.Ask{ID: inner.Closer}, now: w.opts.Now}
-		tasks = append(tasks, w.adaptCloser(inner, t))
+		t := Node{Resource: &w.m.Resources[n], Index: n, ID: inner.Closer, Ask: model.Ask{ID: inner.Closer}, now: w.opts.Now}
+		closers = append(closers, w.adaptCloser(inner, t))
 	}
-	return tasks
+	return closers
 }
 
 // closeFirst returns the work of an opener, preceded by spec.owedClosers. checked is the opener's result so
@@ -260,7 +260,7 @@ func (w *walk) staysClosed(ctx context.Context, spec *opening, checked *model.Re
 
 // closeEarly runs a closer before its turn. Its process is recorded under the opener. The result has its output only if a
 // report may show it.
-func (w *walk) closeEarly(ctx context.Context, t Task, opener model.Stage) model.Result {
+func (w *walk) closeEarly(ctx context.Context, t Node, opener model.Stage) model.Result {
 	o, rest := w.actAsCloser(ctx, t, Apply)
 	if rest != nil {
 		o = rest(ctx, model.Stage{Started: opener.Started, ProcessTag: model.AttemptTag(opener.ProcessTag, 0)})

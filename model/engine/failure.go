@@ -9,7 +9,7 @@ import (
 
 // foreseeFailure predicts from the result of Check whether applying the change will fail. Permission errors are ignored,
 // because the apply may run with more privileges than the plan.
-func foreseeFailure(t *Task, d *model.Decision) (fails model.Certainty) {
+func foreseeFailure(t *Node, d *model.Decision) (fails model.Certainty) {
 	if d.MayFail {
 		fails = model.Maybe
 	}

@@ -15,7 +15,7 @@ func (w *walk) needsTerminal(n int) bool {
 	if p == nil || p.opener != n {
 		return false
 	}
-	return slices.ContainsFunc(w.listOwedClosers(p), func(t Task) bool { return w.nodes[t.Index].isInteractive })
+	return slices.ContainsFunc(w.listOwedClosers(p), func(t Node) bool { return w.nodes[t.Index].isInteractive })
 }
 
 // hasFreeJob reports whether another resource may start beside the running resources.

@@ -13,7 +13,7 @@ import (
 
 // turnsOfOwners serializes resources that own the same object: it yields each owner with the previous owner. Resources
 // handled by another pass are omitted.
-func turnsOfOwners(m *model.Manifest, nodes []node) iter.Seq2[int, int] {
+func turnsOfOwners(m *model.Manifest, nodes []nodeState) iter.Seq2[int, int] {
 	return func(yield func(n, before int) bool) {
 		last := map[model.Object]int{}
 		for _, n := range m.Order {

@@ -123,8 +123,8 @@ func (w *walk) listAhead(p *pair, seenBy []*pair) (ahead []int) {
 // pairOf returns the pair whose opener or closer is resource n, or nil.
 func (w *walk) pairOf(n int) *pair { return w.pairs.of[w.m.Resources[n].Pair] }
 
-// adaptToPairs returns the task with the rules for an opener, a closer, or a resource inside.
-func (w *walk) adaptToPairs(t Task) Task {
+// adaptToPairs returns the Node with the rules for an opener, a closer, or a resource inside.
+func (w *walk) adaptToPairs(t Node) Node {
 	if w.pairs.all == nil {
 		return t
 	}
@@ -159,7 +159,7 @@ func lacksFact(r *model.Resource) bool {
 }
 
 // act calls Options.Act, within the rules of pairs. Workers call it.
-func (w *walk) act(ctx context.Context, t Task) (model.Result, Rest) {
+func (w *walk) act(ctx context.Context, t Node) (model.Result, Rest) {
 	if w.pairs.all == nil {
 		return w.opts.Act(ctx, t)
 	}
@@ -172,7 +172,7 @@ func (w *walk) act(ctx context.Context, t Task) (model.Result, Rest) {
 }
 
 // actIfOpened calls Options.Act, and fails a step that has work although its opener has not run.
-func (w *walk) actIfOpened(ctx context.Context, t Task) (model.Result, Rest) {
+func (w *walk) actIfOpened(ctx context.Context, t Node) (model.Result, Rest) {
 	o, rest := w.opts.Act(ctx, t)
 	if rest != nil && t.idleOpener != "" {
 		return failed(t.Resource, o, errors.New("it became due only after "+t.idleOpener+" had found no work: apply again")), nil

@@ -137,7 +137,7 @@ func (run pairRun) apply(ctx context.Context, s *site, m *model.Manifest, jobs i
 		}
 		return nil
 	}
-	skips := func(t *engine.Task) bool { return t.Resource.Name == run.held }
+	skips := func(t *engine.Node) bool { return t.Resource.Name == run.held }
 	s.walk(ctx, run.selection.Select(m), engine.Options{Jobs: jobs, FailFast: run.failFast, Grace: time.Hour, Skips: skips})
 	restore()
 }

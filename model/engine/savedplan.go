@@ -37,7 +37,7 @@ var words = map[model.Status]string{
 // resource that differs from the plan fails too, and the others go on. A closer is never refused.
 func Hold(planned map[string]model.SavedDecision, sum model.KeyedSum) Act {
 	approve := newApproval(planned, sum)
-	return func(ctx context.Context, t Task) (model.Result, Rest) {
+	return func(ctx context.Context, t Node) (model.Result, Rest) {
 		was := planned[t.ID]
 		t.Ask.Peers = holdPeers(t.Ask.Peers, was, planned)
 		o, rest := Apply(ctx, t)
@@ -66,7 +66,7 @@ func Hold(planned map[string]model.SavedDecision, sum model.KeyedSum) Act {
 
 // allowsNoChange reports whether a plan holds for a resource that turns out to be stable. An onlyif
 // that says no, or an object that has to stay, does not tell that the work is done.
-func allowsNoChange(was model.Status, t *Task, o *model.Result) bool {
+func allowsNoChange(was model.Status, t *Node, o *model.Result) bool {
 	switch {
 	case was == model.Stable, was == model.MayRun:
 		return true
@@ -77,7 +77,7 @@ func allowsNoChange(was model.Status, t *Task, o *model.Result) bool {
 }
 
 // refuse returns the result of a resource that differs from the plan.
-func refuse(t *Task, o model.Result, planned map[string]model.SavedDecision, difference string) model.Result {
+func refuse(t *Node, o model.Result, planned map[string]model.SavedDecision, difference string) model.Result {
 	o.Settles = false
 	switch {
 	case planned[t.failedTurn].Status == model.WouldRun:

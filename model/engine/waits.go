@@ -12,7 +12,7 @@ import (
 // excuse handles a Check error about missing objects. If earlier resources may create the objects, it records those
 // resources in t, so that the plan shows "may run". Otherwise it clears t.Upstream and returns the error, with a hint if
 // possible.
-func excuse(t *Task, waiting model.WaitError, err error) error {
+func excuse(t *Node, waiting model.WaitError, err error) error {
 	t.Upstream, t.awaited = "", nil
 	if t.walk == nil {
 		return err
@@ -41,7 +41,7 @@ func excuse(t *Task, waiting model.WaitError, err error) error {
 
 // reportLacks adds a note for each missing program, unless an earlier resource provides the program or a dependency
 // installs software.
-func reportLacks(t *Task, o *model.Result, programs []model.Object) {
+func reportLacks(t *Node, o *model.Result, programs []model.Object) {
 	if t.walk == nil || len(programs) == 0 {
 		return
 	}

@@ -87,7 +87,7 @@ func (a *archive) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 		d.Act, d.Reason, d.Action, d.Missing = true, strings.Join(v.reasons, "; "), v.action(), v.unpack || v.fetch && a.extract != ""
 		d.Obstacles = a.obstacles(&v, ask.Ahead)
 		a.showPurge(ctx, &v, &d, ask)
-		d.Foreseen, d.Reversal = a.isCertain(&v, ask.Ahead), a.listSubjects(&v, ask)
+		d.Foreseen, d.Reversal = a.isCertain(&v, ask.Ahead), a.listTargets(&v, ask)
 	case v.compare:
 		d.Act, d.MayChange, d.Reason = true, true, download.NewSource
 		d.Causes, d.Reversal = []model.Cause{{Kind: model.CauseManifestChanged, Property: "url"}}, &model.Reversal{}
@@ -99,8 +99,8 @@ func (a *archive) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 	return d, disk.FindMountPoint(d.Obstacles)
 }
 
-// listSubjects returns the reversal of a change, or nil when the walk needs none. Only the file at path can return.
-func (a *archive) listSubjects(v *view, ask model.Ask) *model.Reversal {
+// listTargets returns the reversal of a change, or nil when the walk needs none. Only the file at path can return.
+func (a *archive) listTargets(v *view, ask model.Ask) *model.Reversal {
 	switch {
 	case !ask.NeedsReversal:
 		return nil
@@ -119,7 +119,7 @@ func (a *archive) listSubjects(v *view, ask model.Ask) *model.Reversal {
 }
 
 // isCertain reports whether the archive is unpacked whatever the files and accounts before it do.
-func (a *archive) isCertain(v *view, ahead *model.Foresight) bool {
+func (a *archive) isCertain(v *view, ahead *model.PlannedState) bool {
 	switch {
 	case ahead == nil || !v.unpack || a.purge || len(a.About().Files.Sources) > 0:
 		return false
@@ -178,7 +178,7 @@ func (a *archive) decidingProperty() string {
 }
 
 // obstacles returns the reasons why acting would fail now.
-func (a *archive) obstacles(v *view, ahead *model.Foresight) []error {
+func (a *archive) obstacles(v *view, ahead *model.PlannedState) []error {
 	var list []error
 	for _, place := range []struct {
 		path string

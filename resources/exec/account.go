@@ -82,7 +82,7 @@ func currentAccount() account {
 
 // listMissingAccounts returns the obstacles that remain of an error of account, after the earlier
 // resources of a plan have created theirs.
-func (c *command) listMissingAccounts(ahead *model.Foresight, err error) (obstacles []error) {
+func (c *command) listMissingAccounts(ahead *model.PlannedState, err error) (obstacles []error) {
 	if _, ok := errors.AsType[model.MissingAccountError](err); !ok {
 		return []error{err}
 	}

@@ -51,7 +51,7 @@ func TestCheckOfACommandWhoseUserThePlanCreates(t *testing.T) {
 		t.Run(row.name, func(t *testing.T) {
 			w := newWorkdir(t)
 			spec := w.load(oneExec(row.properties)).Manifest.Resources[0].Spec
-			d, err := spec.Check(t.Context(), model.Ask{Preview: true, Early: true, Ahead: planned.Foresight()})
+			d, err := spec.Check(t.Context(), model.Ask{Preview: true, Early: true, Ahead: planned.PlannedState()})
 			message := ""
 			if err != nil {
 				message = err.Error()
@@ -170,7 +170,7 @@ func TestRollbackOfARealCommand(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			subject := d.Reversal.Subjects[0]
+			subject := d.Reversal.Targets[0]
 			if row.isDamaged {
 				subject.Detail = strings.Replace(subject.Detail, `"Returns":[0]`, `"Returns":"0"`, 1)
 			}

@@ -31,7 +31,7 @@ func TestCommandsWithoutAStepSayWhatLasts(t *testing.T) {
 		{map[string]model.Value{"undo": text("skip")}, "", false},
 		{map[string]model.Value{"unchanged": yes}, "", false},
 	} {
-		if r := reverse(t, row.values); r.Lasting != row.lasting || (r.Advice != "") != row.hasAdvice || r.Subjects != nil {
+		if r := reverse(t, row.values); r.Lasting != row.lasting || (r.Advice != "") != row.hasAdvice || r.Targets != nil {
 			t.Errorf("%v: %+v", row.values, r)
 		}
 	}
@@ -69,7 +69,7 @@ func TestAnUndoRunsWithoutTheManifest(t *testing.T) {
 	} {
 		subject := reverse(t, map[string]model.Value{
 			"command": text("make it"), "undo": row.undo, "cwd": text(dir), "environment": pairs("A", "b=c"), "stdin": text("input"), "unless": text("false"),
-		}).Subjects[0]
+		}).Targets[0]
 		r := &runner{ends: exits(0)}
 		step := Reverser(options(r)).Return(model.Return{UndoTarget: subject})
 		d, err := step.Check(t.Context(), row.ask)
@@ -89,7 +89,7 @@ func TestAnUndoRunsWithoutTheManifest(t *testing.T) {
 }
 
 func TestAnUndoStaysWithoutItsDirectory(t *testing.T) {
-	subject := reverse(t, map[string]model.Value{"undo": text("rm -r build"), "cwd": text("gone")}).Subjects[0]
+	subject := reverse(t, map[string]model.Value{"undo": text("rm -r build"), "cwd": text("gone")}).Targets[0]
 	d, err := Reverser(options(&runner{})).Return(model.Return{UndoTarget: subject}).Check(t.Context(), model.Ask{})
 	if err != nil || d.Act || d.Keep == "" {
 		t.Errorf("Check = %+v, %v", d, err)

@@ -32,7 +32,7 @@ type desired struct {
 	mustExist   bool          // only a missing entry differs: another resource declares the rest
 	bits        uint32        // permissions of the source, for a new entry without both; 0: none
 
-	ahead *model.Foresight // as in model.Ask
+	ahead *model.PlannedState // as in model.Ask
 
 	hasPrivateSource bool // other users cannot read the file to copy
 }
@@ -42,7 +42,7 @@ func (p *desired) hasContent() bool { return p.content != nil || p.source != "" 
 
 // visit calls fn for every path that the resource declares, a directory before
 // its contents. It stops at the first error.
-func (f *file) visit(ahead *model.Foresight, fn func(desired) error) error {
+func (f *file) visit(ahead *model.PlannedState, fn func(desired) error) error {
 	if f.recurse {
 		return f.visitTree(func(p desired) error {
 			p.ahead = ahead

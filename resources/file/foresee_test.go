@@ -40,7 +40,7 @@ func TestPlanComparesWithThePlannedStateOfAnEarlierResource(t *testing.T) {
 			var planned model.Outcomes
 			row.planned.Object = model.PathObject(p.path("f"))
 			planned.Add("first", true, []model.Outcome{row.planned})
-			ahead := planned.Foresight()
+			ahead := planned.PlannedState()
 			d, err := p.check(declareFiles(row.declaration), model.Ask{Preview: true, Ahead: ahead})
 			if err != nil {
 				t.Fatal(err)

@@ -119,7 +119,7 @@ func (f *file) checkBehindLink(dir string, linkOwner uint32) error {
 }
 
 // noteParentsOfRoot returns a note if some of the new directories will belong to root inside the home of the file's owner.
-func (f *file) noteParentsOfRoot(ahead *model.Foresight, dirs []string, isPlan bool) []string {
+func (f *file) noteParentsOfRoot(ahead *model.PlannedState, dirs []string, isPlan bool) []string {
 	home := f.findOwnersHome(ahead)
 	if home == "" {
 		return nil
@@ -140,7 +140,7 @@ func (f *file) noteParentsOfRoot(ahead *model.Foresight, dirs []string, isPlan b
 
 // findOwnersHome returns the home of the file's owner, or "" if the owner is root or runs settle. It also returns "" for
 // a home that belongs to another user, such as /var/www or an sftp chroot, where directories of root are usual.
-func (f *file) findOwnersHome(ahead *model.Foresight) string {
+func (f *file) findOwnersHome(ahead *model.PlannedState) string {
 	if f.owner == "" {
 		return ""
 	}

@@ -18,7 +18,7 @@ func TestOnlyAPlanAdvisesSameParents(t *testing.T) {
 		true:  "there; set same_parents: true on this resource, or declare each directory with its owner",
 		false: "there; declare each directory with its owner",
 	} {
-		notes := f.noteParentsOfRoot(outcomes.Foresight(), []string{"/home/ana/.config"}, isPlan)
+		notes := f.noteParentsOfRoot(outcomes.PlannedState(), []string{"/home/ana/.config"}, isPlan)
 		if len(notes) != 1 || !strings.HasSuffix(notes[0], want) {
 			t.Errorf("got %q, want the ending %q", notes, want)
 		}

@@ -144,7 +144,7 @@ func (p *purge) Check(_ context.Context, ask model.Ask) (model.Decision, error) 
 	}
 	d := s.describe()
 	if ask.NeedsReversal {
-		d.Reversal = s.listSubjects()
+		d.Reversal = s.listTargets()
 	}
 	return d, nil
 }

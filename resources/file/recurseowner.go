@@ -95,7 +95,7 @@ func (t *treeAttribute) Check(ctx context.Context, ask model.Ask) (model.Decisio
 	}
 	d.MayChange = d.MayChange || ask.Ahead.ChangesBelow(t.dir.path)
 	if ask.NeedsReversal {
-		d.Reversal = t.addSubjects(d.Reversal, found.paths)
+		d.Reversal = t.addTargets(d.Reversal, found.paths)
 	}
 	t.warnOfLogins(ctx, &d, found.paths)
 	return t.describe(d, found), nil
@@ -120,7 +120,7 @@ func (t *treeAttribute) noteFindings(d *model.Decision, found strays) {
 
 // prepare returns the parameters for searching the tree. It returns false if the directory, user or group does not exist
 // yet, which the directory's own Check reports.
-func (t *treeAttribute) prepare(ahead *model.Foresight) (s disk.StraySearch, ok bool, err error) {
+func (t *treeAttribute) prepare(ahead *model.PlannedState) (s disk.StraySearch, ok bool, err error) {
 	f := t.dir
 	if s.UID, ok = foreseeID(ahead, model.UserObject(f.owner)); !ok {
 		return s, false, nil
@@ -151,7 +151,7 @@ func (t *treeAttribute) prepare(ahead *model.Foresight) (s disk.StraySearch, ok 
 
 // foreseeID returns the uid or gid of account, or nil if its name is empty. An account that the plan has yet to create gets
 // an id that no file has.
-func foreseeID(ahead *model.Foresight, account model.Object) (*uint32, bool) {
+func foreseeID(ahead *model.PlannedState, account model.Object) (*uint32, bool) {
 	if account.Name == "" {
 		return nil, true
 	}

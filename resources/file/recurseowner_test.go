@@ -73,7 +73,7 @@ func TestRecursiveOwnerForAUserThatThePlanCreates(t *testing.T) {
 	planned.Add("user#new", true, []model.Outcome{{Object: model.UserObject("new-user")}})
 	p := newPlayground(t, "d/a")
 	yaml := declareFiles("d: ensure: directory, owner: new-user, recurse_owner: true")
-	p.expect(p.describeBelow(p.check(yaml, model.Ask{Ahead: planned.Foresight()})), "d/a")
+	p.expect(p.describeBelow(p.check(yaml, model.Ask{Ahead: planned.PlannedState()})), "d/a")
 }
 
 // Validation does not resolve symlinks, so Check must refuse this path. The test never calls Run.

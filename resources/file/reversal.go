@@ -12,14 +12,14 @@ import (
 	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
-// addSubjects adds the undo targets for the change of one path to r, which may be nil.
-func (f *file) addSubjects(r *model.Reversal, c *comparison) {
+// addTargets adds the undo targets for the change of one path to r, which may be nil.
+func (f *file) addTargets(r *model.Reversal, c *comparison) {
 	if r == nil {
 		return
 	}
 	r.Goal = f.sumGoal(r.Goal, c)
 	if !c.showsContent {
-		r.Subjects = append(r.Subjects, kit.AttributeSubject(c.path, c.have.Kind))
+		r.Targets = append(r.Targets, kit.AttributeSubject(c.path, c.have.Kind))
 		return
 	}
 	s := kit.PathSubject(c.path)
@@ -80,8 +80,8 @@ func (f *file) sumGoal(goal string, c *comparison) string {
 	return hex.EncodeToString(h.Sum(nil))
 }
 
-// addSubjects adds the entries below the directory to r as undo targets. r is nil if the directory itself needs no change.
-func (t *treeAttribute) addSubjects(r *model.Reversal, paths []string) *model.Reversal {
+// addTargets adds the entries below the directory to r as undo targets. r is nil if the directory itself needs no change.
+func (t *treeAttribute) addTargets(r *model.Reversal, paths []string) *model.Reversal {
 	r = cmp.Or(r, &model.Reversal{})
 	if r.Goal != "" { // distinguish this from a change of the directory alone
 		r.Goal += t.name
@@ -94,14 +94,14 @@ func (t *treeAttribute) addSubjects(r *model.Reversal, paths []string) *model.Re
 	default:
 		for _, path := range paths {
 			have, _ := t.dir.w.Disk.Look(path) // taking the snapshot reports the error
-			r.Subjects = append(r.Subjects, kit.AttributeSubject(path, have.Kind))
+			r.Targets = append(r.Targets, kit.AttributeSubject(path, have.Kind))
 		}
 	}
 	return r
 }
 
-// listSubjects returns the undo targets of a purge.
-func (s *search) listSubjects() *model.Reversal {
+// listTargets returns the undo targets of a purge.
+func (s *search) listTargets() *model.Reversal {
 	r := &model.Reversal{}
 	for _, path := range s.entries {
 		have, _ := s.w.Disk.Look(path) // taking the snapshot reports the error

@@ -15,7 +15,7 @@ func describeReversal(r *model.Reversal) string {
 		return "irreversible"
 	}
 	var parts []string
-	for _, s := range r.Subjects {
+	for _, s := range r.Targets {
 		text := s.Name + " " + s.Part + " " + s.Detail
 		if s.HasSecret {
 			text += " secret"

@@ -90,7 +90,7 @@ func (l leftover) describeRest(ctx context.Context, m Manager, d *model.Decision
 		if unit := model.UnitObject(name); strings.HasSuffix(dir, "/systemd/system/") && isDaemon && !strings.Contains(name, "@.") && !slices.Contains(d.Stops, unit) {
 			d.Stops = append(d.Stops, unit)
 			if d.Reversal != nil {
-				d.Reversal.Subjects = append(d.Reversal.Subjects, kit.UnitSubject(name, kit.PartDaemon))
+				d.Reversal.Targets = append(d.Reversal.Targets, kit.UnitSubject(name, kit.PartDaemon))
 			}
 		}
 	}

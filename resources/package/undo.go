@@ -26,8 +26,8 @@ const (
 func (c *checking) addSubject(name string, parts ...string) {
 	for _, part := range parts {
 		s := model.UndoTarget{Object: model.PackageObject(name), Part: part, Reverser: ReverserName, Detail: c.r.origin(c.m), IsGate: kit.CanCloseLogin(name)}
-		if !slices.Contains(c.d.Reversal.Subjects, s) {
-			c.d.Reversal.Subjects = append(c.d.Reversal.Subjects, s)
+		if !slices.Contains(c.d.Reversal.Targets, s) {
+			c.d.Reversal.Targets = append(c.d.Reversal.Targets, s)
 		}
 	}
 }
@@ -102,7 +102,7 @@ func (c *checking) reverseShared(v *view, changes []packages.Change) {
 	if !c.ask.NeedsReversal {
 		return
 	}
-	own := len(c.d.Reversal.Subjects)
+	own := len(c.d.Reversal.Targets)
 	for _, change := range changes {
 		switch {
 		case change.Old == "" || change.Old == halfWay(change.New):
@@ -113,8 +113,8 @@ func (c *checking) reverseShared(v *view, changes []packages.Change) {
 		}
 	}
 	c.reverseServed(v)
-	for i := own; i < len(c.d.Reversal.Subjects); i++ {
-		c.d.Reversal.Subjects[i].IsForAnother = true
+	for i := own; i < len(c.d.Reversal.Targets); i++ {
+		c.d.Reversal.Targets[i].IsForAnother = true
 	}
 }
 

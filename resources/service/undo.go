@@ -63,7 +63,7 @@ func (d *declaration) reversal(w *work, u units.Unit, l links, isKnown bool) *mo
 		{model.PartRefresh, d.ensure != "stopped", isStarted(u)},
 	} {
 		if !isKnown && p.isDeclared || slices.ContainsFunc(w.steps, func(s step) bool { return partsOf[s.verb] == p.part }) {
-			r.Subjects = append(r.Subjects, d.subject(p.part, detail{WasOn: &p.isOn}))
+			r.Targets = append(r.Targets, d.subject(p.part, detail{WasOn: &p.isOn}))
 		}
 	}
 	return r

@@ -27,7 +27,7 @@ func (j *Request) readFactsEarly(ctx context.Context, l *scope.Project) {
 		return
 	}
 	memory, lost, ok := j.peekState(l)
-	preview := func(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {
+	preview := func(ctx context.Context, t engine.Node) (model.Result, engine.Rest) {
 		t.Ask.Recall = l.Guards.Recall
 		t.Ask.IsAside = l.HasAssumedFacts() // no reload may follow, so types must not reuse what they read before the lock
 		return engine.Preview(ctx, t)

@@ -60,7 +60,7 @@ func (j *Request) describeOtherTerms(sum model.KeyedSum) string {
 
 // rehearse is the engine.Act for a dry run of a saved plan. Like the apply, it skips optional changes that the plan did not
 // show.
-func (r *run) rehearse(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {
+func (r *run) rehearse(ctx context.Context, t engine.Node) (model.Result, engine.Rest) {
 	o, rest := engine.Preview(ctx, t)
 	if o.Change.Optional && r.planned[t.ID].Status == model.Stable {
 		return model.Result{ID: o.ID, Status: model.Stable}, nil

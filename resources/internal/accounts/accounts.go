@@ -75,7 +75,7 @@ func lookUp(account model.Object) string {
 
 // ForeseeID is like ID, but includes the planned changes of earlier resources. It returns nil, nil for a new account whose
 // id the system will choose.
-func ForeseeID(ahead *model.Foresight, account model.Object) (*uint32, error) {
+func ForeseeID(ahead *model.PlannedState, account model.Object) (*uint32, error) {
 	outcome, foreseen := ahead.Of(account)
 	if foreseen && outcome.Absent {
 		return nil, model.MissingAccountError{Object: account}
@@ -98,7 +98,7 @@ func ForeseeID(ahead *model.Foresight, account model.Object) (*uint32, error) {
 }
 
 // Foresee returns an error if the account will not exist after the planned changes of earlier resources.
-func Foresee(ahead *model.Foresight, account model.Object) error {
+func Foresee(ahead *model.PlannedState, account model.Object) error {
 	_, err := ForeseeID(ahead, account)
 	return err
 }

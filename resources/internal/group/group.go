@@ -69,14 +69,14 @@ func decode(db *passwd.Database, b *model.Body) model.Spec {
 }
 
 // find returns the existing group, or nil if it is missing or an earlier resource plans to remove it.
-func (g *group) find(t *passwd.Table, ahead *model.Foresight) *passwd.Group {
+func (g *group) find(t *passwd.Table, ahead *model.PlannedState) *passwd.Group {
 	if outcome, _ := ahead.Of(model.GroupObject(g.name)); outcome.Absent { // e.g. removed along with its user
 		return nil
 	}
 	return t.Group(g.name)
 }
 
-func (g *group) decide(t *passwd.Table, ahead *model.Foresight, c *passwd.Change) error {
+func (g *group) decide(t *passwd.Table, ahead *model.PlannedState, c *passwd.Change) error {
 	defer noteReversal(t, c)
 	switch have := g.find(t, ahead); {
 	case g.absent:
@@ -125,7 +125,7 @@ func (g *group) create(t *passwd.Table, c *passwd.Change) {
 }
 
 // foresee records the planned state of a new or renumbered group. It fails if the gid is taken.
-func (g *group) foresee(t *passwd.Table, ahead *model.Foresight, c *passwd.Change) error {
+func (g *group) foresee(t *passwd.Table, ahead *model.PlannedState, c *passwd.Change) error {
 	if g.gid == nil {
 		c.Leaves = []model.Outcome{{Object: c.Account}}
 		return nil
@@ -141,7 +141,7 @@ func (g *group) foresee(t *passwd.Table, ahead *model.Foresight, c *passwd.Chang
 	return nil
 }
 
-func (g *group) delete(t *passwd.Table, ahead *model.Foresight, c *passwd.Change) error {
+func (g *group) delete(t *passwd.Table, ahead *model.PlannedState, c *passwd.Change) error {
 	have := g.find(t, ahead)
 	if have == nil {
 		return nil
@@ -160,7 +160,7 @@ func (g *group) delete(t *passwd.Table, ahead *model.Foresight, c *passwd.Change
 }
 
 // listPrimary returns the users whose primary group will still be g.
-func listPrimary(t *passwd.Table, ahead *model.Foresight, g *passwd.Group) (names []string) {
+func listPrimary(t *passwd.Table, ahead *model.PlannedState, g *passwd.Group) (names []string) {
 	for _, u := range t.Users() {
 		if u.GID != g.GID {
 			continue
@@ -174,7 +174,7 @@ func listPrimary(t *passwd.Table, ahead *model.Foresight, g *passwd.Group) (name
 
 // listStrangers returns the group's members that no resource declares, and that the run neither deletes nor takes out of
 // the group.
-func listStrangers(c *passwd.Change, ahead *model.Foresight, g *passwd.Group) []string {
+func listStrangers(c *passwd.Change, ahead *model.PlannedState, g *passwd.Group) []string {
 	return slices.DeleteFunc(slices.Clone(g.Members), func(name string) bool {
 		for _, o := range []model.Object{model.UserObject(name), passwd.Membership(name, g.Name), passwd.Membership(name, passwd.FormatID(g.GID))} {
 			if outcome, _ := ahead.Of(o); outcome.Absent {
@@ -188,7 +188,7 @@ func listStrangers(c *passwd.Change, ahead *model.Foresight, g *passwd.Group) []
 // remove returns the step that prunes a group that settle created and the manifest no longer declares.
 func remove(db *passwd.Database, left model.Leftover) model.Spec {
 	g := &group{name: left.Name, absent: true}
-	decide := func(t *passwd.Table, ahead *model.Foresight, c *passwd.Change) error {
+	decide := func(t *passwd.Table, ahead *model.PlannedState, c *passwd.Change) error {
 		defer noteReversal(t, c)
 		have := g.find(t, ahead)
 		if have == nil || have.Remote {

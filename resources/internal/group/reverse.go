@@ -18,12 +18,12 @@ func noteReversal(t *passwd.Table, c *passwd.Change) {
 	if !c.NeedsReversal() {
 		return
 	}
-	c.Reversal = &model.Reversal{Subjects: []model.UndoTarget{passwd.Subject(c.Account)}}
+	c.Reversal = &model.Reversal{Targets: []model.UndoTarget{passwd.Subject(c.Account)}}
 	if c.Action == model.ActionRemove {
 		for _, member := range t.Group(c.Account.Name).Members {
 			s := passwd.Subject(model.UserObject(member))
 			s.Revokes = true
-			c.Reversal.Subjects = append(c.Reversal.Subjects, s)
+			c.Reversal.Targets = append(c.Reversal.Targets, s)
 		}
 	}
 }
@@ -49,7 +49,7 @@ func Reverser(db *passwd.Database) model.Reverser {
 	}
 }
 
-func (g *group) restore(former *description, t *passwd.Table, ahead *model.Foresight, c *passwd.Change) error {
+func (g *group) restore(former *description, t *passwd.Table, ahead *model.PlannedState, c *passwd.Change) error {
 	g.gid = &former.GID
 	holder, gid := t.GroupOf(former.GID), passwd.FormatID(former.GID)
 	if holder == nil || holder.Name == g.name {

@@ -62,8 +62,8 @@ func MarkRemoved(r *model.Reversal) {
 	if r == nil {
 		return
 	}
-	for i := range r.Subjects {
-		if s := &r.Subjects[i]; s.Detail == "" {
+	for i := range r.Targets {
+		if s := &r.Targets[i]; s.Detail == "" {
 			s.Detail = Removed
 		}
 	}

@@ -55,7 +55,7 @@ func (f File) Leave(text string) []model.Outcome {
 }
 
 // foresee returns the file's planned state after earlier resources, under its declared or resolved path.
-func (f File) foresee(ahead *model.Foresight) (model.Outcome, bool) {
+func (f File) foresee(ahead *model.PlannedState) (model.Outcome, bool) {
 	outcome, foreseen := ahead.Of(model.PathObject(f.Path))
 	if other := f.otherName(); other != "" && !outcome.Absent && !outcome.Directory {
 		if behind, ok := ahead.Of(model.PathObject(other)); ok && (!foreseen || behind.Content != nil) {
@@ -79,7 +79,7 @@ func (f File) Unchanged(reason string) model.Decision {
 
 // ReadFile returns the file at path as it will be after the earlier resources of a plan, or as it is now if ahead is nil.
 // It follows symlinks, unless another user owns them.
-func (e *Env) ReadFile(ahead *model.Foresight, path string) (File, error) {
+func (e *Env) ReadFile(ahead *model.PlannedState, path string) (File, error) {
 	f, err := e.look(path)
 	outcome, foreseen := f.foresee(ahead)
 	f.Private = outcome.Private || f.State.Kind == disk.Regular && IsPrivate(f.State.Mode)
@@ -111,7 +111,7 @@ func (e *Env) ReadFile(ahead *model.Foresight, path string) (File, error) {
 }
 
 // LacksDirectory reports whether the parent directory of path will be missing after the earlier resources of a plan.
-func (e *Env) LacksDirectory(ahead *model.Foresight, path string) bool {
+func (e *Env) LacksDirectory(ahead *model.PlannedState, path string) bool {
 	dir := filepath.Dir(path)
 	if outcome, foreseen := ahead.Of(model.PathObject(dir)); foreseen {
 		return outcome.Absent

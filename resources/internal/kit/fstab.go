@@ -22,7 +22,7 @@ func (m BootMount) Danger() string {
 }
 
 // ListMountsFrom returns the boot mounts whose source is dir or below it, except mounts that the plan removes earlier.
-func (e *Env) ListMountsFrom(ahead *model.Foresight, dir string) (mounts []BootMount) {
+func (e *Env) ListMountsFrom(ahead *model.PlannedState, dir string) (mounts []BootMount) {
 	const source, point, fstype, options = 0, 1, 2, 3
 	table, err := e.ReadFile(ahead, "/etc/fstab")
 	if err != nil { // an unreadable fstab must not block a removal

@@ -96,7 +96,7 @@ func (r *pathReturn) warnOfGrants(have disk.State) []string {
 }
 
 // listReentries returns the ssh keys and the sudo or sshd access that restoring the file brings back.
-func (r *pathReturn) listReentries(have disk.State, ahead *model.Foresight) (reentries []model.Reentry) {
+func (r *pathReturn) listReentries(have disk.State, ahead *model.PlannedState) (reentries []model.Reentry) {
 	now, next := r.env.readGrants(r.UndoTarget, have), r.Former.Grants
 	groups := append(listExtraGroups("AllowGroups", next, now), listExtraGroups("DenyGroups", now, next)...)
 	for _, user := range slices.Concat(r.listAdmitted(have), listWidenedSudoRules(now, next), groups) {

@@ -165,7 +165,7 @@ func (r *removal) putBack(was disk.Former) error {
 	return err
 }
 
-func (r *removal) judge(ahead *model.Foresight) (v finding, err error) {
+func (r *removal) judge(ahead *model.PlannedState) (v finding, err error) {
 	outcome, _ := ahead.Of(r.Object)
 	if v.State, err = r.env.Disk.Look(r.Name); err != nil || outcome.Absent {
 		return finding{}, err
@@ -227,7 +227,7 @@ func (r *removal) read() (digest, text string, err error) {
 
 // findEntries returns why the directory cannot be removed, or "": it will not be empty after earlier removals, or it is in
 // use.
-func (r *removal) findEntries(ahead *model.Foresight) (keep string, err error) {
+func (r *removal) findEntries(ahead *model.PlannedState) (keep string, err error) {
 	if strings.TrimPrefix(r.Name, "/var") == "/run/sshd" {
 		return "sshd takes no login without it", nil
 	}

@@ -58,7 +58,7 @@ func DescribeContent(content string) model.Snapshot {
 func (*pathReturn) About() model.About { return model.About{Independent: true} }
 
 // look compares the snapshot with the path as it will be after earlier undo steps.
-func (r *pathReturn) look(ahead *model.Foresight) (p present, err error) {
+func (r *pathReturn) look(ahead *model.PlannedState) (p present, err error) {
 	if r.damage != nil {
 		return p, fmt.Errorf("read the record of %s: %w", r.Name, r.damage)
 	}
@@ -78,7 +78,7 @@ func (r *pathReturn) look(ahead *model.Foresight) (p present, err error) {
 }
 
 // findObstacle returns why the path must not be replaced, or "".
-func (r *pathReturn) findObstacle(p present, ahead *model.Foresight) (keep string, err error) {
+func (r *pathReturn) findObstacle(p present, ahead *model.PlannedState) (keep string, err error) {
 	dir := filepath.Dir(r.Name)
 	parent, _ := ahead.Of(model.PathObject(dir))
 	switch {

@@ -55,7 +55,7 @@ func (e *Env) AddParents(r *model.Reversal, path string) {
 		if have, err := e.Disk.Look(dir); err != nil || have.Kind != disk.Missing {
 			break
 		}
-		r.Subjects = append(r.Subjects, PathSubject(dir))
+		r.Targets = append(r.Targets, PathSubject(dir))
 	}
 }
 
@@ -87,7 +87,7 @@ func (e *Env) AddLoss(r *model.Reversal, s model.UndoTarget, have disk.State) {
 	case size > maxKeptBytes:
 		r.Lasting = fmt.Sprintf("it replaces or removes more than %d MiB in %s", maxKeptBytes>>20, s.Name)
 	default:
-		r.Subjects = append(r.Subjects, subjects...)
+		r.Targets = append(r.Targets, subjects...)
 	}
 }
 
@@ -115,7 +115,7 @@ func (w Writer) Reversal(ask model.Ask, f File, hasSecret bool) *model.Reversal 
 	if w.InPlace {
 		s.Detail = WrittenInPlace
 	}
-	r := &model.Reversal{Subjects: []model.UndoTarget{s}}
+	r := &model.Reversal{Targets: []model.UndoTarget{s}}
 	if w.Parents {
 		w.AddParents(r, f.place())
 	}

@@ -105,7 +105,7 @@ type Spec struct {
 	Sensitive bool
 	// Decide compares the account with its declaration and fills in c, leaving Action empty if they match. ahead is the
 	// planned state, or nil in an apply.
-	Decide func(t *Table, ahead *model.Foresight, c *Change) error
+	Decide func(t *Table, ahead *model.PlannedState, c *Change) error
 }
 
 // Drive returns the model.Spec that plans and applies s. It is marked Independent, so Decide must read and record planned

@@ -42,8 +42,8 @@ func Describe[T any](ctx context.Context, db *Database, names Names, find func(*
 }
 
 // Return returns the undo step for an account, which decodes the snapshot and passes it to decide.
-func Return[T any](db *Database, r model.Return, names Names, decide func(*T, *Table, *model.Foresight, *Change) error) model.Spec {
-	return (&Spec{DB: db, Account: r.Object, Names: names, Decide: func(t *Table, ahead *model.Foresight, c *Change) error {
+func Return[T any](db *Database, r model.Return, names Names, decide func(*T, *Table, *model.PlannedState, *Change) error) model.Spec {
+	return (&Spec{DB: db, Account: r.Object, Names: names, Decide: func(t *Table, ahead *model.PlannedState, c *Change) error {
 		var former T
 		err := json.Unmarshal(r.Former.State, &former)
 		if err != nil {

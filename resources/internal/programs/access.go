@@ -100,8 +100,8 @@ func (r *resource) compareClosed(ctx context.Context, ask model.Ask) (*kit.Chang
 	}
 	c.Login = model.LoginState{IsClosed: c.Action == model.NoAction, LetsIn: c.Action != model.NoAction}
 	c.Reversal = r.reverse(c, have, ask)
-	for i := 0; c.Reversal != nil && i < len(c.Reversal.Subjects); i++ {
-		r.markClosed(&c.Reversal.Subjects[i])
+	for i := 0; c.Reversal != nil && i < len(c.Reversal.Targets); i++ {
+		r.markClosed(&c.Reversal.Targets[i])
 	}
 	c.Make = func(ctx context.Context, stage model.Stage, effect *model.Effect) error {
 		return r.converge(ctx, stage, effect, c)

@@ -75,9 +75,9 @@ func (r *resource) reverse(c *change, have state, ask model.Ask) *model.Reversal
 	s.HasSecret = have.isPresent() && r.replacesSecret(c, former.Values)
 	r.markRevoked(&s, c, have, former)
 	if c.lost != "" {
-		return &model.Reversal{Subjects: []model.UndoTarget{s}, Lasting: "it " + c.lost, Advice: "settle restore brings back the files that a change loses"}
+		return &model.Reversal{Targets: []model.UndoTarget{s}, Lasting: "it " + c.lost, Advice: "settle restore brings back the files that a change loses"}
 	}
-	return &model.Reversal{Subjects: []model.UndoTarget{s}, Remainder: r.join(have[saysStays]), Goal: r.sumGoal(c, have)}
+	return &model.Reversal{Targets: []model.UndoTarget{s}, Remainder: r.join(have[saysStays]), Goal: r.sumGoal(c, have)}
 }
 
 // sumGoal returns a digest of the declared values (Reversal.Goal) if the diff omits some, because `get` cannot print them.

@@ -249,8 +249,8 @@ func (r *resource) markKeys(c *kit.Change, file kit.File, endsLogin bool) {
 		maySucceed := endsLogin || other.id == r.keys.formerID || other.textOf("user") == r.textOf("user")
 		return !other.Absent && isMissing && maySucceed
 	})
-	for i := 0; c.Reversal != nil && i < len(c.Reversal.Subjects); i++ {
-		c.Reversal.Subjects[i].IsKey, c.Reversal.Subjects[i].Revokes = true, endsLogin
+	for i := 0; c.Reversal != nil && i < len(c.Reversal.Targets); i++ {
+		c.Reversal.Targets[i].IsKey, c.Reversal.Targets[i].Revokes = true, endsLogin
 	}
 }
 

@@ -51,7 +51,7 @@ func (r *resource) makeSpec() model.Spec {
 }
 
 // ReadBatch runs `get_many` for the batch, grouped by `run_as` user.
-func (b batchable) ReadBatch(ctx context.Context, batch []model.Batchable, isSecondLook bool) []model.BatchAnswer {
+func (b batchable) ReadBatch(ctx context.Context, batch []model.Batchable, isRecheck bool) []model.BatchAnswer {
 	answers := make([]model.BatchAnswer, len(batch))
 	if b.resource.getenv(manyVariable) == "off" {
 		return answers
@@ -63,7 +63,7 @@ func (b batchable) ReadBatch(ctx context.Context, batch []model.Batchable, isSec
 			byUser[r.RunAs], places[r] = append(byUser[r.RunAs], r), i
 		}
 	}
-	ask := model.Ask{IsSecondLook: isSecondLook}
+	ask := model.Ask{IsSecondLook: isRecheck}
 	ctx, cancel := context.WithTimeout(ctx, manyTimeout)
 	defer cancel()
 	for _, all := range byUser {

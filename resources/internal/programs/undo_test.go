@@ -24,11 +24,11 @@ func TestWhichChangesCanBeUndone(t *testing.T) {
 	}, []row{
 		{name: "the type has no undo", typeKeys: "undo: false", get: "absent", want: "Lasting: its type has no undo"},
 		{name: "no change", get: "present", want: "as declared", not: "Reversal"},
-		{name: "a creation", get: "absent @gate=ana", want: "Subjects.Account: ana | Goal:", not: "Lasting"},
+		{name: "a creation", get: "absent @gate=ana", want: "Targets.Account: ana | Goal:", not: "Lasting"},
 		{
 			name:     "a printed value changes",
 			declared: "color: red", get: "present color=blue @stays=logs",
-			want: "Subjects.Name: a | Remainder: logs", not: "Lasting | Goal",
+			want: "Targets.Name: a | Remainder: logs", not: "Lasting | Goal",
 		},
 		{
 			name:     "a secret changes",
@@ -40,7 +40,7 @@ func TestWhichChangesCanBeUndone(t *testing.T) {
 			declared: "password: new-word", get: "present @differs=password @former=password=hash",
 			want: `"password":"hash"`, not: "new-word",
 		},
-		{name: "only a drift", get: "present @drift=old", want: "Lasting: it repairs a state", not: "Subjects"},
+		{name: "only a drift", get: "present @drift=old", want: "Lasting: it repairs a state", not: "Targets"},
 		{name: "the script forbids an undo", get: "absent @lasting=migrates", want: "Lasting: migrates"},
 		{
 			name:     "the previous value is not printed",
@@ -56,7 +56,7 @@ func TestWhichChangesCanBeUndone(t *testing.T) {
 		{
 			name: "the change is on hold",
 			get:  "absent @stays=logs", ask: model.Ask{IsHeld: true},
-			want: "Remainder: logs", not: "Subjects",
+			want: "Remainder: logs", not: "Targets",
 		},
 	})
 }
@@ -73,7 +73,7 @@ func TestUndo(t *testing.T) {
 		f.must(err)
 		subject := f.loaded[0].Undo.Refresh
 		if subject == nil {
-			subject = &d.Reversal.Subjects[0]
+			subject = &d.Reversal.Targets[0]
 		}
 		reverser := f.table.Reversers[subject.Reverser]
 		former, err := reverser.Describe(f.t.Context(), *subject, f.dir)

@@ -75,7 +75,7 @@ func (r *repository) compare(ctx context.Context, ask model.Ask) (s state, err e
 	return s, err
 }
 
-func (r *repository) compareKey(ahead *model.Foresight, s *state) (err error) {
+func (r *repository) compareKey(ahead *model.PlannedState, s *state) (err error) {
 	if r.key == nil {
 		s.keyring.Exists = s.keyring.Exists && !r.isNamedByOther(ahead, s.keyring.Path) // keep a keyring that another source uses
 		return nil
@@ -170,7 +170,7 @@ func (r *repository) Check(ctx context.Context, ask model.Ask) (model.Decision, 
 		d.MayChange, d.Optional, d.Reason = true, true, "the key has expired: apply downloads it again"
 	}
 	d.Traces, d.Leaves = []model.Trace{trace}, listOutcomes(s)
-	d.Reversal = r.listSubjects(ask, s)
+	d.Reversal = r.listTargets(ask, s)
 	if err := r.NeedRoot("changing repositories"); err != nil {
 		d.Obstacles = append(d.Obstacles, err)
 	}
@@ -180,8 +180,8 @@ func (r *repository) Check(ctx context.Context, ask model.Ask) (model.Decision, 
 	return d, nil
 }
 
-// listSubjects lists the files to snapshot for undo. It returns nil if the run needs no snapshots.
-func (r *repository) listSubjects(ask model.Ask, s state) *model.Reversal {
+// listTargets lists the files to snapshot for undo. It returns nil if the run needs no snapshots.
+func (r *repository) listTargets(ask model.Ask, s state) *model.Reversal {
 	if !ask.NeedsReversal {
 		return nil
 	}
@@ -191,11 +191,11 @@ func (r *repository) listSubjects(ask model.Ask, s state) *model.Reversal {
 		hasSecret := f.Path == s.source.Path && (r.sensitive || r.Redact.Redact(f.Text+f.wanted) != f.Text+f.wanted)
 		switch {
 		case isFetched || f.isDue() && f.wanted != "":
-			all.Subjects = append(all.Subjects, kit.Writer{Env: r.Env, Parents: true}.Reversal(ask, f.File, hasSecret).Subjects...)
+			all.Targets = append(all.Targets, kit.Writer{Env: r.Env, Parents: true}.Reversal(ask, f.File, hasSecret).Targets...)
 		case f.isDue():
 			subject := kit.PathSubject(f.Path)
 			subject.HasSecret = hasSecret || f.Path == s.source.Path && strings.Contains(f.Text, "@") // the old URL may have a password that the manifest no longer lists
-			all.Subjects = append(all.Subjects, subject)
+			all.Targets = append(all.Targets, subject)
 		}
 	}
 	return all

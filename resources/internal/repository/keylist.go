@@ -51,7 +51,7 @@ func (k *key) add(content []byte, part *key, more []byte) ([]byte, error) {
 }
 
 // readKey returns a copy of the declared key with its files and inline keys loaded.
-func (r *repository) readKey(ahead *model.Foresight) (*key, error) {
+func (r *repository) readKey(ahead *model.PlannedState) (*key, error) {
 	k := new(*r.key)
 	for _, part := range k.each() {
 		text := part.text

@@ -83,7 +83,7 @@ func (m *machine) decodeListed(b *model.Body) model.Spec {
 func (r *listed) About() model.About { return model.About{Independent: true} }
 
 // compare returns the files that have to change, each with its new text.
-func (r *listed) compare(ahead *model.Foresight) (due []managed, err error) {
+func (r *listed) compare(ahead *model.PlannedState) (due []managed, err error) {
 	files, _ := filepath.Glob(listDir + "/*.list")
 	isListed := false
 	files = append(files, "/etc/apt/sources.list", r.file)
@@ -154,7 +154,7 @@ func (r *listed) Check(_ context.Context, ask model.Ask) (model.Decision, error)
 			d.Leaves = append(d.Leaves, f.Leave(f.wanted)...)
 		}
 		if ask.NeedsReversal {
-			d.Reversal.Subjects = append(d.Reversal.Subjects, kit.Writer{Env: r.Env}.Reversal(ask, f.File, strings.Contains(f.Text, "@")).Subjects...)
+			d.Reversal.Targets = append(d.Reversal.Targets, kit.Writer{Env: r.Env}.Reversal(ask, f.File, strings.Contains(f.Text, "@")).Targets...)
 		}
 	}
 	if err := r.NeedRoot("changing repositories"); err != nil {

@@ -48,7 +48,7 @@ func pinSuites(suites []string) (pins []string) {
 
 // comparePin reads the pin file and computes its desired content. Without `priority`, the file is removed only if settle
 // wrote it.
-func (r *repository) comparePin(ahead *model.Foresight, s *state, others []aptSource) (err error) {
+func (r *repository) comparePin(ahead *model.PlannedState, s *state, others []aptSource) (err error) {
 	s.pin.mode = 0o644
 	s.pin.File, err = r.ReadFile(ahead, pinPath(r.id))
 	if r.priority == nil || r.absent {

@@ -34,7 +34,7 @@ func (r *repository) listOtherFiles(manager string) []string {
 }
 
 // readOther returns the content that a file will have after earlier resources have run.
-func (r *repository) readOther(ahead *model.Foresight, file string) string {
+func (r *repository) readOther(ahead *model.PlannedState, file string) string {
 	if f, err := r.ReadFile(ahead, file); err == nil {
 		return f.Text
 	}
@@ -42,7 +42,7 @@ func (r *repository) readOther(ahead *model.Foresight, file string) string {
 	return string(text)
 }
 
-func (r *repository) readOtherSources(ahead *model.Foresight) (all []aptSource) {
+func (r *repository) readOtherSources(ahead *model.PlannedState) (all []aptSource) {
 	for _, file := range r.listOtherFiles(apt) {
 		all = append(all, parseSources(file, r.readOther(ahead, file))...)
 	}
@@ -68,7 +68,7 @@ func (r *repository) shareKey(ctx context.Context, ask model.Ask, s *state) {
 }
 
 // trustsAll reports whether the declared key includes every key of another keyring.
-func (r *repository) trustsAll(ahead *model.Foresight, signedBy, keyring string) bool {
+func (r *repository) trustsAll(ahead *model.PlannedState, signedBy, keyring string) bool {
 	if strings.HasPrefix(signedBy, "/") {
 		signedBy = r.readOther(ahead, signedBy)
 	}
@@ -102,7 +102,7 @@ func (r *repository) checkSource(ctx context.Context, ask model.Ask, s state) er
 }
 
 // listNamesakes returns the other dnf files that define the same repository id.
-func (r *repository) listNamesakes(ahead *model.Foresight) []string {
+func (r *repository) listNamesakes(ahead *model.PlannedState) []string {
 	return slices.DeleteFunc(r.listOtherFiles(dnf), func(file string) bool { return !definesID(r.readOther(ahead, file), r.id) })
 }
 
@@ -115,7 +115,7 @@ func (r *repository) checkID(s state) error {
 }
 
 // isNamedByOther reports whether another apt source uses the keyring.
-func (r *repository) isNamedByOther(ahead *model.Foresight, keyring string) bool {
+func (r *repository) isNamedByOther(ahead *model.PlannedState, keyring string) bool {
 	return path.Dir(keyring) == path.Dir(placesOf(apt, r.id).keyring) &&
 		slices.ContainsFunc(r.readOtherSources(ahead), func(other aptSource) bool { return other.signedBy == keyring })
 }

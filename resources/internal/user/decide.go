@@ -14,7 +14,7 @@ import (
 	"github.com/settle-cm/settle/resources/internal/passwd"
 )
 
-func (u *user) decide(t *passwd.Table, ahead *model.Foresight, change *passwd.Change) error {
+func (u *user) decide(t *passwd.Table, ahead *model.PlannedState, change *passwd.Change) error {
 	c := &comparison{user: u, Change: change, table: t, ahead: ahead}
 	defer c.noteReversal()
 	have := t.User(u.name)

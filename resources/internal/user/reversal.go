@@ -35,8 +35,8 @@ func (c *comparison) noteReversal() {
 	c.addSubject(account)
 	c.noteReversalOfHome(isRemoved)
 	if c.Action != model.ActionCreate && c.hasNoLogin() {
-		for i := range c.Reversal.Subjects {
-			c.Reversal.Subjects[i].Account = ""
+		for i := range c.Reversal.Targets {
+			c.Reversal.Targets[i].Account = ""
 		}
 	}
 }
@@ -128,7 +128,7 @@ func (c *comparison) addHome(home string, s keyState, isRemoved bool) {
 		}
 	}
 	if c.keyPair != "" && isWritten(c.pairPath(home)) {
-		c.Reversal.Subjects = append(c.Reversal.Subjects, model.UndoTarget{Object: model.PathObject(c.pairPath(home)), Part: partPair, Reverser: model.ObjectUser})
+		c.Reversal.Targets = append(c.Reversal.Targets, model.UndoTarget{Object: model.PathObject(c.pairPath(home)), Part: partPair, Reverser: model.ObjectUser})
 	}
 }
 
@@ -145,7 +145,7 @@ func (c *comparison) revokes() bool {
 // addSubject adds an object to snapshot, marked as affecting the user's login.
 func (c *comparison) addSubject(s model.UndoTarget) {
 	s.Account, s.IsGate, s.Revokes = c.name, true, c.revokes()
-	c.Reversal.Subjects = append(c.Reversal.Subjects, s)
+	c.Reversal.Targets = append(c.Reversal.Targets, s)
 }
 
 // FirstKeys is the name of the undo handler for an authorized_keys file that previously had no keys.
@@ -191,7 +191,7 @@ func (k *movedKeys) Check(ctx context.Context, ask model.Ask) (model.Decision, e
 
 // keep returns an undo step that changes nothing and reports reason.
 func keep(db *passwd.Database, r model.Return, reason string) model.Spec {
-	return (&passwd.Spec{DB: db, Account: r.Object, Decide: func(_ *passwd.Table, _ *model.Foresight, c *passwd.Change) error {
+	return (&passwd.Spec{DB: db, Account: r.Object, Decide: func(_ *passwd.Table, _ *model.PlannedState, c *passwd.Change) error {
 		c.Leave(reason)
 		return nil
 	}}).Drive()

@@ -13,7 +13,7 @@ import (
 // OfferTerminal wraps act so that each command can read the terminal, unless its id is in excluded. While settle runs in
 // the background, no command gets the terminal, because a read would stop settle.
 func OfferTerminal(act engine.Act, excluded map[string]bool) engine.Act {
-	return func(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {
+	return func(ctx context.Context, t engine.Node) (model.Result, engine.Rest) {
 		o, rest := act(ctx, t)
 		if rest == nil || excluded[t.ID] {
 			return o, rest

@@ -16,7 +16,7 @@ import (
 type keyFiles map[string]string
 
 // describe returns the files as a survey reads them, and as a plan predicts those that differ from previous.
-func (f keyFiles) describe(t *testing.T, previous keyFiles) (survey model.AccessSurvey, _ *model.Foresight) {
+func (f keyFiles) describe(t *testing.T, previous keyFiles) (survey model.AccessSurvey, _ *model.PlannedState) {
 	t.Helper()
 	var planned model.Outcomes
 	survey.Keys = map[string][]string{}
@@ -34,7 +34,7 @@ func (f keyFiles) describe(t *testing.T, previous keyFiles) (survey model.Access
 			planned.Add(account, true, []model.Outcome{{Object: model.PathObject(file), Content: func() (string, error) { return text, nil }}})
 		}
 	}
-	return survey, planned.Foresight()
+	return survey, planned.PlannedState()
 }
 
 func TestNoteOnReplacedKeys(t *testing.T) {

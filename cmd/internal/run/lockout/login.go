@@ -100,7 +100,7 @@ func mayCloseLogin(how *model.Reversal) bool {
 	if how == nil || how.Lasting != "" { // its effects are unknown
 		return true
 	}
-	return slices.ContainsFunc(how.Subjects, func(s model.UndoTarget) bool { return s.IsGate })
+	return slices.ContainsFunc(how.Targets, func(s model.UndoTarget) bool { return s.IsGate })
 }
 
 // HandOver reports whether a change may disable the account that the controller logged in with. isMeant is true if

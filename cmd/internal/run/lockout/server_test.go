@@ -210,7 +210,7 @@ func (s *server) act(p *lockout.Policy, r model.Resource, changes ...undo.Change
 	var result model.Result
 	result.Reversal = &model.Reversal{}
 	for _, c := range changes {
-		result.Reversal.Subjects = append(result.Reversal.Subjects, c.Subject)
+		result.Reversal.Targets = append(result.Reversal.Targets, c.Subject)
 	}
 	p.Begin(ctx)
 	s.judge.Begin(ctx)

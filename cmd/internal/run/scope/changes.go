@@ -9,10 +9,10 @@ import (
 
 // LastPass contains the results of the last pass of a run.
 type LastPass struct {
-	Manifest  *model.Manifest  // the selected resources, followed by the removals
-	Decisions []model.Result   // one result for each resource of Manifest
-	Results   []model.Result   // like Decisions, but each purge is merged into its directory, as in the report
-	Planned   *model.Foresight // the state that a plan predicts; nil in an apply, or without changes
+	Manifest  *model.Manifest     // the selected resources, followed by the removals
+	Decisions []model.Result      // one result for each resource of Manifest
+	Results   []model.Result      // like Decisions, but each purge is merged into its directory, as in the report
+	Planned   *model.PlannedState // the state that a plan predicts; nil in an apply, or without changes
 	// WithFacts is the whole manifest reloaded with the facts that only health checks use. It may be nil.
 	WithFacts *model.Manifest
 }

@@ -31,7 +31,7 @@ func removesOnlyFiles(checked *model.Result) bool {
 		return true
 	}
 	isMore := func(s model.UndoTarget) bool { return s.Kind != model.ObjectPath || s.Account != "" }
-	return how.Lasting == "" && !slices.ContainsFunc(how.Subjects, isMore)
+	return how.Lasting == "" && !slices.ContainsFunc(how.Targets, isMore)
 }
 
 // FindPruneBlocker returns the id of a failing health check that should delay a removal at the end of the run, or "".

@@ -106,7 +106,7 @@ func (s *Supervisor) startIfStopped(ctx context.Context, service *model.Resource
 // findPendingWork describes irreversible work that a skipped resource must do before a service may start, such as migrating
 // a restored database. It returns "" if there is none.
 func (s *Supervisor) findPendingWork(ctx context.Context, skipped []*model.Resource) string {
-	preview := func(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {
+	preview := func(ctx context.Context, t engine.Node) (model.Result, engine.Rest) {
 		t.Ask.IsHeld = true
 		t.Ask.NeedsReversal = true
 		return engine.Preview(ctx, t)

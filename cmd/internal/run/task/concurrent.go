@@ -98,7 +98,7 @@ func (s *Selections) PredictConcurrentPhase() map[string]bool {
 // deferConcurrent wraps act so that the last selection under the lock skips the concurrent phase.
 func (s *Selections) deferConcurrent(act engine.Act) engine.Act {
 	concurrent := s.PredictConcurrentPhase()
-	return func(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {
+	return func(ctx context.Context, t engine.Node) (model.Result, engine.Rest) {
 		if !concurrent[t.ID] || t.Ask.Refresh == model.Yes {
 			return act(ctx, t)
 		}
@@ -132,7 +132,7 @@ func (s *Selections) BeginConcurrentPhase() (done map[string]model.Result) {
 // startOnlyConcurrent wraps act so that a selection without the lock starts only commands that need no lock.
 func (s *Selections) startOnlyConcurrent(act engine.Act) engine.Act {
 	firstTag := s.firstTag
-	return func(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {
+	return func(ctx context.Context, t engine.Node) (model.Result, engine.Rest) {
 		o, rest := act(ctx, t)
 		switch {
 		case rest == nil:

@@ -16,7 +16,7 @@ func (s *Selections) isForced() bool { return s.call.Force || s.call.forcesLast 
 // oweForced wraps act so that a forced `refreshonly` command is owed a refresh until it succeeds. Nothing else would make an
 // apply retry it. The record follows the check, because a refresh would override the guards.
 func (s *Selections) oweForced(act engine.Act) engine.Act {
-	return func(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {
+	return func(ctx context.Context, t engine.Node) (model.Result, engine.Rest) {
 		o, rest := act(ctx, t)
 		isForced := t.Resource.IsRefreshOnly() && t.Ask.Refresh != model.Yes && s.isMember(t.ID)
 		if rest == nil || !isForced {

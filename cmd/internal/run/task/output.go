@@ -42,7 +42,7 @@ const afterLoss = "the redirected output of an earlier command is not whole"
 // stopAfterLoss wraps act so that only closers start after redirected output was lost. Another command might delete
 // what that output was meant to save.
 func (s *Selections) stopAfterLoss(act engine.Act) engine.Act {
-	return func(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {
+	return func(ctx context.Context, t engine.Node) (model.Result, engine.Rest) {
 		if s.call.MayGoOn() || t.Resource.IsCloser() {
 			return act(ctx, t)
 		}
@@ -53,7 +53,7 @@ func (s *Selections) stopAfterLoss(act engine.Act) engine.Act {
 // trackLoss wraps act so that a named command records whether its redirected output was lost. If such a command is not
 // due, the call fails.
 func (s *Selections) trackLoss(act engine.Act) engine.Act {
-	return func(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {
+	return func(ctx context.Context, t engine.Node) (model.Result, engine.Rest) {
 		o, rest := act(ctx, t)
 		switch {
 		case !s.call.IsNamed(t.ID) || t.Resource.Off != nil:

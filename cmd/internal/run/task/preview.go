@@ -16,7 +16,7 @@ func hasRun(o *model.Result) bool { return o.Acted || o.Status.IsDue() }
 // it may change what guards, `inputs` and facts will find.
 func (s *Selections) doubtAfterEarlierNames(act engine.Act) engine.Act {
 	earlier := s.pending
-	return func(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {
+	return func(ctx context.Context, t engine.Node) (model.Result, engine.Rest) {
 		if t.Follows = true; t.Upstream == "" {
 			t.Upstream = earlier
 		}

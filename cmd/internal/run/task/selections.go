@@ -231,7 +231,7 @@ func skipIfDisabled(m *model.Manifest, name string) map[string]model.Result {
 // pair it runs in each selection, because the closer has run in between. It also runs again if it uses a fact that
 // has changed. The commands of a named group count as named.
 func (s *Selections) skipRepeats(act engine.Act) engine.Act {
-	return func(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {
+	return func(ctx context.Context, t engine.Node) (model.Result, engine.Rest) {
 		isPlain := t.Resource.Spec.About().Unconditional && t.Ask.Refresh != model.Yes
 		earlier := s.results[t.ID]
 		isRepeat := hasRun(&earlier) && !s.usesChangedFact(t.ID)

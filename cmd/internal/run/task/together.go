@@ -35,7 +35,7 @@ func countConcurrent(m *model.Manifest, counts func(id string) bool) (count int)
 func (s *Selections) withholdTerminal(act engine.Act) engine.Act {
 	var running atomic.Int64
 	running.Store(int64(countConcurrent(s.manifest, s.isMember)))
-	return func(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {
+	return func(ctx context.Context, t engine.Node) (model.Result, engine.Rest) {
 		o, rest := act(ctx, t)
 		if rest == nil {
 			return o, nil

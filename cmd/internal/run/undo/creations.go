@@ -16,7 +16,7 @@ func (c *Recorder) listLostAccess(checked *model.Result) (objects []model.Object
 	if checked.Action != model.ActionRemove || checked.Reversal == nil {
 		return nil
 	}
-	for _, s := range checked.Reversal.Subjects {
+	for _, s := range checked.Reversal.Targets {
 		objects = append(objects, c.access[s.Object]...)
 	}
 	return objects

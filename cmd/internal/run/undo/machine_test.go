@@ -219,15 +219,15 @@ func (c *change) check() model.Result {
 	switch s := c.subject(); {
 	case c.isRefresh:
 		s.Part = model.PartRefresh
-		o.Reversal.Subjects = []model.UndoTarget{s}
+		o.Reversal.Targets = []model.UndoTarget{s}
 	case c.hasObject():
-		o.Reversal.Subjects = []model.UndoTarget{s}
+		o.Reversal.Targets = []model.UndoTarget{s}
 		o.Traces = []model.Trace{{Object: s.Object}}
 	}
 	if c.forAnother != "" {
 		s := (&change{id: c.forAnother}).subject()
 		s.IsForAnother = true
-		o.Reversal.Subjects = append(o.Reversal.Subjects, s)
+		o.Reversal.Targets = append(o.Reversal.Targets, s)
 	}
 	return o
 }

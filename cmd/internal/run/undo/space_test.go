@@ -99,7 +99,7 @@ func TestAFileThatWasNotRemovedLeavesItsRecord(t *testing.T) {
 			dump := change{id: "path#" + path, from: "former", to: "new"}
 			manifest, checked := declare("", []change{dump}), dump.check()
 			checked.Action = model.ActionRemove
-			checked.Reversal.Subjects[0].Detail = "removed"
+			checked.Reversal.Targets[0].Detail = "removed"
 			recorder := m.newRecorder(m.nameRun(0), manifest)
 			_, err := recorder.BeginStep(t.Context(), manifest, 0, &checked)
 			m.must(err)

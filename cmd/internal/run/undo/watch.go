@@ -24,7 +24,7 @@ func (c *Recorder) WatchUnits(ctx context.Context, walked *model.Manifest) error
 			continue
 		}
 		watched := model.Result{Status: statusWatched}
-		watched.Reversal = &model.Reversal{Subjects: subjects}
+		watched.Reversal = &model.Reversal{Targets: subjects}
 		if _, err := c.BeginStep(ctx, walked, n, &watched); err != nil {
 			return err
 		}

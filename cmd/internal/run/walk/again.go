@@ -170,7 +170,7 @@ func (w *Walk) repeat(ctx context.Context, first int) error {
 	opts := w.opts.Engine
 	opts.Jobs = 1
 	opts.Act = abandonIfBlocked(second.act)
-	opts.Skips = func(t *engine.Task) bool { return second.skipsCommand(t) || w.skipHeld(t) != nil }
+	opts.Skips = func(t *engine.Node) bool { return second.skipsCommand(t) || w.skipHeld(t) != nil }
 	opts.Watch = engine.Watch{Output: second.shown.Output, CommandStarts: second.shown.CommandStarts, Finished: second.finish}
 	results, err := engine.Run(ctx, w.makePlan(w.opts.Replay(), done), opts)
 	for n := range results {
@@ -188,7 +188,7 @@ type secondWalk struct {
 	isMerged map[int]bool // by node, whether Decisions includes a result of this traversal
 }
 
-func (s *secondWalk) act(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {
+func (s *secondWalk) act(ctx context.Context, t engine.Node) (model.Result, engine.Rest) {
 	if s.skipsCommand(&t) {
 		s.noteSkipped(&t)
 		return model.Result{ID: t.ID, Status: model.Stable}, nil
@@ -203,7 +203,7 @@ func (s *secondWalk) act(ctx context.Context, t engine.Task) (model.Result, engi
 
 // skipsCommand reports whether t is an unguarded command that already ran in the first traversal and has no new refresh.
 // Running it twice may do harm, as with a deployment that keeps the previous release.
-func (s *secondWalk) skipsCommand(t *engine.Task) bool {
+func (s *secondWalk) skipsCommand(t *engine.Node) bool {
 	first, about := &s.walk.Decisions[t.Index], t.Resource.Spec.About()
 	switch {
 	case !first.Acted, !about.Unconditional, t.Resource.Pair != nil:
@@ -220,7 +220,7 @@ func (s *secondWalk) skipsCommand(t *engine.Task) bool {
 
 // noteSkipped adds a note if a skipped command requires a resource that changed again, since the command may have to follow
 // it, like a start after a stop.
-func (s *secondWalk) noteSkipped(t *engine.Task) {
+func (s *secondWalk) noteSkipped(t *engine.Node) {
 	for _, e := range t.Resource.Upstream {
 		if on := &s.walk.Decisions[e.On]; s.isMerged[e.On] && on.Status == model.Changed {
 			s.walk.alertRun(on.ID+" has changed in a second pass, and "+t.ID+", which requires it, has not run a second time",

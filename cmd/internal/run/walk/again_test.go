@@ -132,7 +132,7 @@ func TestWhichCommandsRunInBothWalks(t *testing.T) {
 	}})
 }
 
-func TestTheSecondLook(t *testing.T) {
+func TestTheRecheck(t *testing.T) {
 	flush := declared{id: "exec#flush"}
 	undone := declared{id: "rule#ssh", dueAfter: "exec#flush", says: model.Decision{Reason: "it is missing"}}
 	const finding = "at the end of the run it is no longer as declared: it is missing"
@@ -140,7 +140,7 @@ func TestTheSecondLook(t *testing.T) {
 		name:     "a later command has undone the work of a program",
 		declared: []declared{undone, flush}, acts: "exec#flush", says: []string{"rule#ssh failed: " + finding},
 	}, {
-		name:     "the claims of a file tell who may change it, so it gets no second look",
+		name:     "the claims of a file tell who may change it, so it gets no recheck",
 		declared: []declared{{id: "file#motd", dueAfter: "exec#flush"}, flush},
 		acts:     "exec#flush", says: []string{"file#motd stable"},
 	}, {
@@ -168,7 +168,7 @@ func TestTheSecondLook(t *testing.T) {
 
 func TestTheEndOfATurn(t *testing.T) {
 	overridden := declared{id: "file#port", edit: func(r *model.Resource) {
-		r.Hooks.Review = func(context.Context, *model.Foresight) []string { return []string{"a drop-in overrides it"} }
+		r.Hooks.Review = func(context.Context, *model.PlannedState) []string { return []string{"a drop-in overrides it"} }
 	}}
 	warns := declared{id: "file#conf", isDue: true, effect: model.Effect{Warnings: []string{"an attribute is lost"}}}
 	reboot := declared{id: "exec#reboot", about: model.About{Process: model.ProcessTraits{Reboots: true}}}

@@ -23,10 +23,10 @@ const maxBatchAge = 5 * time.Second
 
 // batches tracks the batched reads of one round, which is either the traversal or the final recheck.
 type batches struct {
-	mu           sync.Mutex
-	types        map[string]*batchedType
-	isSecondLook bool
-	acting       int // number of nodes being applied
+	mu        sync.Mutex
+	types     map[string]*batchedType
+	isRecheck bool
+	acting    int // number of nodes being applied
 }
 
 // batchedType tracks the batched reads of one resource type in a round.
@@ -57,9 +57,9 @@ func (c *batch) isOld() bool {
 }
 
 // beginBatches starts batched reads for the declared resources that will be checked.
-func (w *Walk) beginBatches(ctx context.Context, isSecondLook bool, isChecked func(n int) bool) {
+func (w *Walk) beginBatches(ctx context.Context, isRecheck bool, isChecked func(n int) bool) {
 	b := &w.batches
-	b.types, b.isSecondLook = map[string]*batchedType{}, isSecondLook
+	b.types, b.isRecheck = map[string]*batchedType{}, isRecheck
 	if w.opts.Engine.SkipGuards {
 		return
 	}
@@ -84,12 +84,12 @@ func (w *Walk) beginBatches(ctx context.Context, isSecondLook bool, isChecked fu
 		return
 	}
 	for _, t := range b.types {
-		t.call(ctx, isSecondLook)
+		t.call(ctx, isRecheck)
 	}
 }
 
 // call starts a batched read for the nodes not checked yet, and returns without waiting.
-func (t *batchedType) call(ctx context.Context, isSecondLook bool) {
+func (t *batchedType) call(ctx context.Context, isRecheck bool) {
 	ctx, cancel := context.WithCancel(ctx)
 	c := &batch{nodes: slices.Clone(t.nodes), done: make(chan struct{}), cancel: cancel}
 	specs := slices.Clone(t.specs)
@@ -98,7 +98,7 @@ func (t *batchedType) call(ctx context.Context, isSecondLook bool) {
 	go func() {
 		defer close(c.done)
 		defer cancel()
-		c.answers = specs[0].ReadBatch(ctx, specs, isSecondLook)
+		c.answers = specs[0].ReadBatch(ctx, specs, isRecheck)
 		c.ended = time.Now()
 	}()
 }
@@ -123,7 +123,7 @@ func (b *batches) take(ctx context.Context, typ string, n int) func() model.Batc
 		t.current = nil
 	}
 	if t.current == nil && t.isWorthAnotherCall() {
-		t.call(ctx, b.isSecondLook)
+		t.call(ctx, b.isRecheck)
 	}
 	t.nodes, t.specs = slices.Delete(t.nodes, at, at+1), slices.Delete(t.specs, at, at+1)
 	t.checkedSinceChange = b.acting == 0

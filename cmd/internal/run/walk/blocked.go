@@ -14,7 +14,7 @@ const blockedReason = "settle stopped waiting for it: it was blocked outside of 
 // actCall passes the arguments and results of an engine.Act between goroutines. It is reused, because it is large and
 // each resource needs one.
 type actCall struct {
-	task   engine.Task
+	node   engine.Node
 	result model.Result
 	rest   engine.Rest
 }
@@ -23,10 +23,10 @@ type actCall struct {
 // run the closers, and the run can save its state.
 func abandonIfBlocked(act engine.Act) engine.Act {
 	calls := sync.Pool{New: func() any { return new(actCall) }}
-	return func(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {
+	return func(ctx context.Context, t engine.Node) (model.Result, engine.Rest) {
 		c := calls.Get().(*actCall)
-		c.task = t
-		if !stall.Await(ctx, func() { c.result, c.rest = act(ctx, c.task) }) { // act may still write to c, so c is not reused
+		c.node = t
+		if !stall.Await(ctx, func() { c.result, c.rest = act(ctx, c.node) }) { // act may still write to c, so c is not reused
 			return model.Result{ID: t.ID, Status: model.Interrupted, Reason: blockedReason}, nil
 		}
 		defer calls.Put(c)

@@ -67,7 +67,7 @@ func (t *nodeRun) listSuspectPurges() (list []*removal) {
 	if !hasFailed(&t.result) || t.result.Ignored || t.result.Stop != nil {
 		return nil
 	}
-	for _, scheduled := range w.Schedule.ListPurgesDelayedBy(t.task.Index) {
+	for _, scheduled := range w.Schedule.ListPurgesDelayedBy(t.node.Index) {
 		if purge := w.removalAt(scheduled.Index); purge.early == nil && t.mayFailBecauseOf(purge) {
 			list = append(list, purge)
 		}
@@ -77,7 +77,7 @@ func (t *nodeRun) listSuspectPurges() (list []*removal) {
 
 // mayFailBecauseOf reports whether the node failed in a configuration test, which the files that purge deletes may have caused.
 func (t *nodeRun) mayFailBecauseOf(purge *removal) bool {
-	r := t.task.Resource
+	r := t.node.Resource
 	switch {
 	case r.Spec.About().Check: // a read-only command
 		return true
@@ -114,7 +114,7 @@ func (t *nodeRun) mayGoEarly(purge *removal) bool {
 func (t *nodeRun) hasSuccessors(r *schedule.Removal) bool {
 	w := t.walk
 	return all(r.Successors, func(n int) bool {
-		if n == t.task.Index || w.resultOf(n) != nil {
+		if n == t.node.Index || w.resultOf(n) != nil {
 			return true
 		}
 		_, err := os.Lstat(prune.FindOwnPath(w.node(n))) // its earlier success may have been at another path
@@ -136,7 +136,7 @@ func (t *nodeRun) mayPurgeOrphansEarly(ctx context.Context, purge *removal) bool
 		if !all(r.Before, isOutOfTheWay) {
 			return false
 		}
-		if w.removalAt(r.Index).predict(ctx, t.task.Ask).LacksBackup {
+		if w.removalAt(r.Index).predict(ctx, t.node.Ask).LacksBackup {
 			return false
 		}
 	}
@@ -156,7 +156,7 @@ func (t *nodeRun) purgeEarly(ctx context.Context, purge *removal) bool {
 	if early.rest == nil || !backup.CanPutBack(w.opts.BackupDir, listRemoved(&early.checked)) {
 		return false
 	}
-	t.record(model.Record{Kind: model.RecordBegan, ID: early.task.ID, Subscribers: purge.resource.Subscribers}, true)
+	t.record(model.Record{Kind: model.RecordBegan, ID: early.node.ID, Subscribers: purge.resource.Subscribers}, true)
 	if t.result.Stop != nil {
 		return false
 	}
@@ -169,15 +169,15 @@ func (t *nodeRun) purgeEarly(ctx context.Context, purge *removal) bool {
 
 // checkEarly runs the Check of purge ahead of schedule, and returns a nodeRun with which to apply it.
 func (t *nodeRun) checkEarly(ctx context.Context, purge *removal) *nodeRun {
-	task := t.task // copied, because only the engine can create a Task
-	task.Resource = &purge.resource
-	task.Index = purge.scheduled.Index
-	task.ID = purge.resource.ID()
-	task.Stray = nil
-	task.Ask = model.Ask{ID: task.ID, IsAside: true, RemembersState: true}
-	purge.prepare(ctx, &task)
-	checked, rest := t.walk.opts.Engine.Act(ctx, task)
-	return &nodeRun{walk: t.walk, task: task, checked: checked, rest: rest, stage: model.Stage{RemembersState: true}}
+	node := t.node // copied, because only the engine can create a Node
+	node.Resource = &purge.resource
+	node.Index = purge.scheduled.Index
+	node.ID = purge.resource.ID()
+	node.Stray = nil
+	node.Ask = model.Ask{ID: node.ID, IsAside: true, RemembersState: true}
+	purge.prepare(ctx, &node)
+	checked, rest := t.walk.opts.Engine.Act(ctx, node)
+	return &nodeRun{walk: t.walk, node: node, checked: checked, rest: rest, stage: model.Stage{RemembersState: true}}
 }
 
 // record journals the start or end of an early purge, which runs outside the engine. An error stops the pass.
@@ -229,7 +229,7 @@ func (t *nodeRun) concludeEarly(purge *removal, isKept bool) (isBack bool) {
 	default:
 		backup.Drop(dir, paths) // otherwise every failing run would add copies to the state
 	}
-	purge.early = new(purge.wait(waitFor(failedResource, t.task.ID, "has failed")))
+	purge.early = new(purge.wait(waitFor(failedResource, t.node.ID, "has failed")))
 	ended.End = model.EndNothing
 	t.record(ended, false)
 	return len(taken) == 0

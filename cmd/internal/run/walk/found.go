@@ -31,7 +31,7 @@ func (w *Walk) findPackaged(ctx context.Context) {
 }
 
 // refuseOwn returns a failed result if the resource has `own: true` for a file that belongs to a package, or nil.
-func (w *Walk) refuseOwn(t *engine.Task) *model.Result {
+func (w *Walk) refuseOwn(t *engine.Node) *model.Result {
 	packages := w.pruning.packaged[t.ID]
 	if len(packages) == 0 {
 		return nil

@@ -60,7 +60,7 @@ func (h *handover) loadSuspended() {
 }
 
 // announce adds a note to a plan result for each orphaned daemon that the apply would stop first.
-func (h *handover) announce(ctx context.Context, t *engine.Task, o *model.Result) {
+func (h *handover) announce(ctx context.Context, t *engine.Node, o *model.Result) {
 	if !o.Pending || h.chooseTime(t, o) != beforeAttempt {
 		return
 	}
@@ -76,10 +76,10 @@ func (h *handover) announce(ctx context.Context, t *engine.Task, o *model.Result
 
 // stopBeforeAttempt stops the orphaned daemons if the resource may start a daemon of its own.
 func (h *handover) stopBeforeAttempt(ctx context.Context, t *nodeRun) stops {
-	if h.chooseTime(&t.task, &t.checked) != beforeAttempt {
+	if h.chooseTime(&t.node, &t.checked) != beforeAttempt {
 		return stops{}
 	}
-	return stops{areNeeded: true, units: h.suspend(ctx, t.task.Ask)}
+	return stops{areNeeded: true, units: h.suspend(ctx, t.node.Ask)}
 }
 
 // stopForRetry stops the orphaned daemons after a package failed to install while they were running. It reports whether it
@@ -88,10 +88,10 @@ func (h *handover) stopForRetry(ctx context.Context, t *nodeRun) bool {
 	if !hasFailed(&t.result) || !t.result.Began {
 		return false
 	}
-	if h.chooseTime(&t.task, &t.checked) != afterFailure {
+	if h.chooseTime(&t.node, &t.checked) != afterFailure {
 		return false
 	}
-	return len(h.suspend(ctx, t.task.Ask)) > 0
+	return len(h.suspend(ctx, t.node.Ask)) > 0
 }
 
 // resumeOrNote restarts the orphaned daemons if their successor failed, and otherwise notes which were stopped.
@@ -102,7 +102,7 @@ func (h *handover) resumeOrNote(ctx context.Context, t *nodeRun, done stops) {
 		h.resume(ctx, true, &t.result)
 	case len(done.units) > 0:
 		t.note("stopped " + model.ListPaths(done.units) + " first")
-	case hasFailed(&t.result) && h.hasSparedDaemons(t.task.Resource):
+	case hasFailed(&t.result) && h.hasSparedDaemons(t.node.Resource):
 		t.note("the services that have left the manifest were not stopped for it, because nothing has changed since it failed " +
 			"without them; apply --again stops them")
 	}
@@ -123,7 +123,7 @@ func (h *handover) finish(ctx context.Context) {
 
 // chooseTime returns when to stop the orphaned daemons for a resource. They are stopped only for a resource that starts or
 // refreshes a service, or installs a package.
-func (h *handover) chooseTime(t *engine.Task, checked *model.Result) stopTime {
+func (h *handover) chooseTime(t *engine.Node, checked *model.Result) stopTime {
 	w := h.walk
 	if w.pruning.pruneNow {
 		return never

@@ -100,7 +100,7 @@ func (w *Walk) hasBecomeDue(ctx context.Context, n int) bool {
 // isDueNow reports whether node n needs a change, bypassing anything that its type or its role instance's guard cached
 // before the package was installed. An error counts as true, so that the second traversal reports it.
 func (w *Walk) isDueNow(ctx context.Context, n int) bool {
-	t := engine.Task{Resource: w.node(n), Index: n, Ask: w.askAfter(n, &w.Decisions[n])}
+	t := engine.Node{Resource: w.node(n), Index: n, Ask: w.askAfter(n, &w.Decisions[n])}
 	t.Ask.IsRepeated = true
 	w.prepare(ctx, &t)
 	d, err := t.Resource.Check(ctx, t.Ask)

@@ -25,7 +25,7 @@ func probe(ctx context.Context, target checker, ask model.Ask) (model.Decision, 
 }
 
 // prepare fills in t for a Check out of order, of either a declared resource or a removal.
-func (w *Walk) prepare(ctx context.Context, t *engine.Task) {
+func (w *Walk) prepare(ctx context.Context, t *engine.Node) {
 	if r := w.removalAt(t.Index); r != nil {
 		r.prepare(ctx, t)
 		return
@@ -35,7 +35,7 @@ func (w *Walk) prepare(ctx context.Context, t *engine.Task) {
 
 // probeDeclared checks declared resource n out of order, with the same inputs as when it is processed normally.
 func (w *Walk) probeDeclared(ctx context.Context, n int, ask model.Ask) (model.Decision, error) {
-	t := engine.Task{Resource: w.node(n), Index: n, Ask: ask}
+	t := engine.Node{Resource: w.node(n), Index: n, Ask: ask}
 	w.prepare(ctx, &t)
 	return probe(ctx, t.Resource, t.Ask)
 }
@@ -78,7 +78,7 @@ func (w *Walk) planRemaining(ctx context.Context, skipGuards bool) {
 	if w.pruning.predictedResults != nil {
 		return
 	}
-	preview := func(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {
+	preview := func(ctx context.Context, t engine.Node) (model.Result, engine.Rest) {
 		w.prepare(ctx, &t)
 		return engine.Preview(ctx, t)
 	}

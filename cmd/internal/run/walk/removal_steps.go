@@ -12,7 +12,7 @@ import (
 // resource takes in addition to the steps in steps.go.
 
 // act is Walk.act for a removal.
-func (r *removal) act(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {
+func (r *removal) act(ctx context.Context, t engine.Node) (model.Result, engine.Rest) {
 	w := r.walk
 	if r.early != nil {
 		return *r.early, nil
@@ -30,12 +30,12 @@ func (r *removal) act(ctx context.Context, t engine.Task) (model.Result, engine.
 	if refused := w.admit(ctx, &t); refused != nil {
 		return *refused, nil
 	}
-	return o, (&nodeRun{walk: w, task: t, checked: o, rest: rest}).work
+	return o, (&nodeRun{walk: w, node: t, checked: o, rest: rest}).work
 }
 
 // prepare is Walk.prepareAsk for a removal. It also replaces t.Resource, so that the engine calls removal.Check and
 // removal.Run.
-func (r *removal) prepare(ctx context.Context, t *engine.Task) {
+func (r *removal) prepare(ctx context.Context, t *engine.Node) {
 	w := r.walk
 	w.prepareAsk(t)
 	t.Resource = &r.resource
@@ -63,7 +63,7 @@ func (t *nodeRun) oweRestarts() error {
 	}
 	w := t.walk
 	var records []model.Record
-	for _, id := range w.Schedule.ListRestarted(w.Schedule.RemovalAt(t.task.Index)) {
+	for _, id := range w.Schedule.ListRestarted(w.Schedule.RemovalAt(t.node.Index)) {
 		records = append(records, model.Record{Kind: model.RecordOwed, ID: id, By: model.ByRestart, Run: w.run.Report().Run})
 	}
 	if records == nil {
@@ -85,5 +85,5 @@ func (t *nodeRun) attemptAmongRemovals(ctx context.Context) {
 	}
 	t.retryAfterPurges(ctx)
 	w.pruning.handover.resumeOrNote(ctx, t, stops)
-	w.putBack(ctx, t.task.Index, &t.result)
+	w.putBack(ctx, t.node.Index, &t.result)
 }

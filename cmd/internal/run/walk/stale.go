@@ -19,7 +19,7 @@ import (
 
 // refuseStale returns a failure if the resource has a value from a file that has changed since settle read it, or nil. A closer
 // is exempt, because it has to run once its opener has.
-func (w *Walk) refuseStale(t *engine.Task) *model.Result {
+func (w *Walk) refuseStale(t *engine.Node) *model.Result {
 	r := t.Resource
 	if len(r.Upstream) == 0 || r.IsCloser() || !w.run.HasApplied.Load() {
 		return nil

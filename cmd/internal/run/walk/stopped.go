@@ -77,7 +77,7 @@ func (w *Walk) waitForStoppedCommand(n int) prune.Stay {
 }
 
 // delayAbsent returns a skipped result if t is a `file` with `ensure: absent` that has to wait, or nil.
-func (w *Walk) delayAbsent(t *engine.Task) *model.Result {
+func (w *Walk) delayAbsent(t *engine.Node) *model.Result {
 	if !t.Resource.IsAbsent() || t.Resource.Removal {
 		return nil
 	}

@@ -15,7 +15,7 @@ func markMayRun(o *model.Result) {
 }
 
 // markPurgeMayRun marks a planned purge as "may run" if its directory is, or if unread facts may declare more entries.
-func (w *Walk) markPurgeMayRun(t *engine.Task, o *model.Result) {
+func (w *Walk) markPurgeMayRun(t *engine.Node, o *model.Result) {
 	if !schedule.Purges(t.Resource) {
 		return
 	}

@@ -149,7 +149,7 @@ func (w *Walk) addNeeds(ctx context.Context, ask model.Ask, u *uses) error {
 // does not keep objects in use.
 func (w *Walk) describeComingFiles(ctx context.Context) model.ComingFiles {
 	foreseen := map[string]model.Outcome{}
-	for _, o := range w.outcomes.Foresight().ListBelow("") {
+	for _, o := range w.outcomes.PlannedState().ListBelow("") {
 		foreseen[o.Name] = o
 	}
 	isPruned := func(name string) bool {

@@ -123,7 +123,7 @@ func (w *Walk) Run(ctx context.Context, stop error) (results []model.Result, err
 
 	opts := w.opts.Engine
 	opts.Act = abandonIfBlocked(w.act)
-	opts.Skips = func(t *engine.Task) bool { return w.skipHeld(t) != nil }
+	opts.Skips = func(t *engine.Node) bool { return w.skipHeld(t) != nil }
 	opts.WarningsFail = w.run.Strict
 	opts.Watch = w.trackStopped(w.trackResults(ctx, opts.Watch))
 	opts.Outcomes = &w.outcomes
@@ -151,7 +151,7 @@ func (w *Walk) Run(ctx context.Context, stop error) (results []model.Result, err
 		w.recheckUnmet(ctx)
 		w.recheckScripts(ctx)
 		w.review(ctx, opts.Outcomes)
-		w.advise(ctx, opts.Outcomes.Foresight())
+		w.advise(ctx, opts.Outcomes.PlannedState())
 	}
 	return w.mergePurges(), cmp.Or(stop, err)
 }

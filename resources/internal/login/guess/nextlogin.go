@@ -17,7 +17,7 @@ func DescribeClosedLogin(cause string) string {
 }
 
 // ForeseeClosedLogin returns a note if applying the declared sshd settings would break the controller's ssh login.
-func ForeseeClosedLogin(ctx context.Context, env *kit.Env, db *passwd.Database, d sshd.Declaration, ahead *model.Foresight) []string {
+func ForeseeClosedLogin(ctx context.Context, env *kit.Env, db *passwd.Database, d sshd.Declaration, ahead *model.PlannedState) []string {
 	user := env.Login
 	if user == "" {
 		return nil
@@ -42,7 +42,7 @@ func ForeseeClosedLogin(ctx context.Context, env *kit.Env, db *passwd.Database, 
 }
 
 // listLastingGroups returns a user's groups, or nil if they are unknown or the plan changes the account.
-func listLastingGroups(ctx context.Context, db *passwd.Database, user string, ahead *model.Foresight) []string {
+func listLastingGroups(ctx context.Context, db *passwd.Database, user string, ahead *model.PlannedState) []string {
 	if _, changes := ahead.Of(model.UserObject(user)); changes {
 		return nil
 	}

@@ -186,10 +186,10 @@ func (x *trial) checkRedaction(o observation) {
 
 // checkRestore requires that the record of `undo: again` starts the same process as the resource did.
 func (x *trial) checkRestore(o observation) {
-	if o.reversal == nil || len(o.reversal.Subjects) == 0 {
+	if o.reversal == nil || len(o.reversal.Targets) == 0 {
 		return
 	}
-	subject := o.reversal.Subjects[0]
+	subject := o.reversal.Targets[0]
 	if seen, _, _ := x.start(x.table.Reversers[subject.Reverser].Return(model.Return{UndoTarget: subject})); seen != o.texts[process] {
 		x.require(restore, "in a stored undo")
 	}

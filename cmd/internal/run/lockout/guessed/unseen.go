@@ -92,7 +92,7 @@ func listFilesOf(grantor string, o *model.Result) []model.UndoTarget {
 		return nil
 	}
 	isOther := func(s model.UndoTarget) bool { return model.FindGrantor(s.Name) != grantor }
-	return slices.DeleteFunc(slices.Clone(o.Reversal.Subjects), isOther)
+	return slices.DeleteFunc(slices.Clone(o.Reversal.Targets), isOther)
 }
 
 // changesRules reports whether a resource would change an sshd or sudo file. Deleting a removed user's sudoers file does

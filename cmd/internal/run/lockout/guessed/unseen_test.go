@@ -43,7 +43,7 @@ func TestWhichRunMightNotNoticeALockOut(t *testing.T) {
 
 func plan(id, path string, action model.Action) model.Result {
 	o := model.Result{ID: id, Status: model.WouldRun, Action: action}
-	o.Reversal = &model.Reversal{Subjects: []model.UndoTarget{{Object: model.PathObject(path)}}}
+	o.Reversal = &model.Reversal{Targets: []model.UndoTarget{{Object: model.PathObject(path)}}}
 	return o
 }
 

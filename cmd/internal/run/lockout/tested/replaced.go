@@ -19,7 +19,7 @@ func (o *Outsiders) HasReplacedAllKeys() bool {
 }
 
 // WouldReplaceAllKeys is like HasReplacedAllKeys for the state that a plan predicts.
-func (o *Outsiders) WouldReplaceAllKeys(ahead *model.Foresight) bool {
+func (o *Outsiders) WouldReplaceAllKeys(ahead *model.PlannedState) bool {
 	admins, previous := o.listRemainingAdmins(), o.listAdminKeys(o.Survey)
 	isUnread := func(admin string) bool {
 		_, isRead := o.Survey.Keys[admin]

@@ -23,7 +23,7 @@ func TestPredictionsBelowDirectory(t *testing.T) {
 		"/other": "",
 		"p":      "",
 	} {
-		ahead := outcomes.Foresight()
+		ahead := outcomes.PlannedState()
 		var names []string
 		for _, o := range ahead.ListBelow(dir) {
 			names = append(names, o.Name)
@@ -38,7 +38,7 @@ func TestPredictionsBelowDirectory(t *testing.T) {
 func TestPeekRecordsNoDoubt(t *testing.T) {
 	var outcomes model.Outcomes
 	outcomes.Add("git#app", false, []model.Outcome{{Object: model.PathObject("/app"), Unknown: true}})
-	ahead := outcomes.Foresight()
+	ahead := outcomes.PlannedState()
 	if o, ok := ahead.Peek(model.PathObject("/app/conf")); !ok || !o.Unknown || ahead.Doubt() != "" {
 		t.Errorf("got %+v, %t and the doubt %q, want an unknown prediction and no doubt", o, ok, ahead.Doubt())
 	}

@@ -87,14 +87,14 @@ func (t *Outcomes) appendBelow(list []Outcome, dir string) []Outcome {
 	return list
 }
 
-// Foresight returns a view of the predictions for one call of Check, or nil if there are none.
-func (t *Outcomes) Foresight() *Foresight {
+// PlannedState returns a view of the predictions for one call of Check, or nil if there are none.
+func (t *Outcomes) PlannedState() *PlannedState {
 	t.mu.RLock()
 	defer t.mu.RUnlock()
 	if len(t.byObject) == 0 {
 		return nil
 	}
-	return &Foresight{outcomes: t}
+	return &PlannedState{outcomes: t}
 }
 
 // find returns the predicted state of o. A path inherits the prediction of a parent directory that will be absent or is
@@ -114,16 +114,16 @@ func (t *Outcomes) find(o Object) (foreseen, bool) {
 	return foreseen{}, false
 }
 
-// Foresight is the planned state: it lets a resource's Check see what earlier resources in a plan will have changed. In an
-// apply those changes are already made, so the Foresight is nil. A nil Foresight is valid, and predicts nothing.
-type Foresight struct {
+// PlannedState lets a resource's Check see what earlier resources in a plan will have changed. In an
+// apply those changes are already made, so the PlannedState is nil. A nil PlannedState is valid, and predicts nothing.
+type PlannedState struct {
 	outcomes *Outcomes
 	doubt    string
 }
 
 // Of returns the predicted state of o. If it returns false, Check should read the machine instead. Looking up an unknown or
 // uncertain prediction makes the resource's status "may run".
-func (f *Foresight) Of(o Object) (Outcome, bool) {
+func (f *PlannedState) Of(o Object) (Outcome, bool) {
 	if f == nil {
 		return Outcome{}, false
 	}
@@ -139,7 +139,7 @@ func (f *Foresight) Of(o Object) (Outcome, bool) {
 
 // Peek is like Of, but also returns an unknown prediction, and never changes the resource's status. It is for details of a
 // report on which the decision does not depend.
-func (f *Foresight) Peek(o Object) (Outcome, bool) {
+func (f *PlannedState) Peek(o Object) (Outcome, bool) {
 	if f == nil {
 		return Outcome{}, false
 	}
@@ -149,7 +149,7 @@ func (f *Foresight) Peek(o Object) (Outcome, bool) {
 
 // Distrust makes the resource's status "may run" if any earlier resource changes o. It is for a Check that cannot use the
 // predicted state.
-func (f *Foresight) Distrust(o Object) {
+func (f *PlannedState) Distrust(o Object) {
 	if f == nil {
 		return
 	}
@@ -160,7 +160,7 @@ func (f *Foresight) Distrust(o Object) {
 
 // ChangesBelow reports whether an earlier resource changes anything below dir. In a parallel run, the result is reliable
 // only for the resource's dependencies.
-func (f *Foresight) ChangesBelow(dir string) bool {
+func (f *PlannedState) ChangesBelow(dir string) bool {
 	if f == nil {
 		return false
 	}
@@ -170,7 +170,7 @@ func (f *Foresight) ChangesBelow(dir string) bool {
 }
 
 // ListBelow returns the predicted states of the paths below dir, in no particular order.
-func (f *Foresight) ListBelow(dir string) (list []Outcome) {
+func (f *PlannedState) ListBelow(dir string) (list []Outcome) {
 	if f == nil {
 		return nil
 	}
@@ -180,7 +180,7 @@ func (f *Foresight) ListBelow(dir string) (list []Outcome) {
 }
 
 // Doubt returns the id of an earlier resource that makes the result of Check uncertain, or "".
-func (f *Foresight) Doubt() string {
+func (f *PlannedState) Doubt() string {
 	if f == nil {
 		return ""
 	}

@@ -7,10 +7,10 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// task builds the Task for resource n, whose dependencies have finished.
-func (w *walk) task(n int) Task {
+// newNode builds the Node for resource n, whose dependencies have finished.
+func (w *walk) newNode(n int) Node {
 	r := &w.m.Resources[n]
-	t := Task{Resource: r, Index: n, ID: w.results[n].ID, Recorded: w.opts.RemembersState, now: w.opts.Now, walk: w}
+	t := Node{Resource: r, Index: n, ID: w.results[n].ID, Recorded: w.opts.RemembersState, now: w.opts.Now, walk: w}
 	w.addRefreshes(&t)
 	w.inherit(n)
 	w.lookAhead(n, &t)
@@ -50,7 +50,7 @@ func (w *walk) task(n int) Task {
 }
 
 // addRefreshes adds to t the publishers that have refreshed it in this walk, or may do so.
-func (w *walk) addRefreshes(t *Task) {
+func (w *walk) addRefreshes(t *Node) {
 	for _, e := range t.Resource.Upstream {
 		o := &w.results[e.On]
 		switch {
@@ -88,10 +88,10 @@ func (w *walk) restarts(r *model.Resource, owed []model.OwedRefresh) bool {
 }
 
 // lookAhead fills in the fields of t that describe the changes planned before resource n. It matters only in a plan.
-func (w *walk) lookAhead(n int, t *Task) {
+func (w *walk) lookAhead(n int, t *Node) {
 	node := &w.nodes[n]
 	if t.Follows = node.pending >= 0; t.Follows || w.removals {
-		t.Ask.Ahead = w.outcomes.Foresight()
+		t.Ask.Ahead = w.outcomes.PlannedState()
 	}
 	if !t.Follows {
 		return
@@ -117,7 +117,7 @@ func (w *walk) lookAhead(n int, t *Task) {
 
 // nameMaker sets t.maker to the resource most likely to create what t's resource is missing. direct lists the direct
 // dependencies with planned changes; pendingAny is node.pendingAny.
-func (w *walk) nameMaker(t *Task, pendingAny int, direct []*model.Resource) {
+func (w *walk) nameMaker(t *Node, pendingAny int, direct []*model.Resource) {
 	if pendingAny >= 0 && onlyRuns(t.Resource) { // a service often depends on its package only through its config files
 		for _, earlier := range w.past.unseen {
 			if rankMaker(t.Resource, earlier) == rankNamesake {
@@ -186,7 +186,7 @@ func (w *walk) inherit(n int) {
 	for _, e := range w.m.Resources[n].Upstream {
 		on, o := &w.nodes[e.On], &w.results[e.On]
 		if w.m.Resources[e.On].Removal && !w.m.Resources[n].Removal { // a removal runs after all resources, so propagate only its own change
-			on = &node{pending: -1, pendingAny: -1, ignored: -1, independent: on.independent}
+			on = &nodeState{pending: -1, pendingAny: -1, ignored: -1, independent: on.independent}
 		}
 		setFirst(&to.pending, e.On, on.pending, o.Pending)
 		setFirst(&to.pendingAny, e.On, on.pendingAny, o.Pending && !on.independent)
