@@ -136,7 +136,7 @@ func TestRealRefreshOutranksAssumedRefresh(t *testing.T) {
 	} {
 		replayed := Replay(tt.records)
 		for _, memory := range []Memory{replayed, Replay(replayed.Records())} {
-			if got := (&Ask{Owed: memory.Owed}).IsRefreshAssumed(); got != tt.want {
+			if got := (&Ask{Refresh: PendingRefresh{Owed: memory.Owed}}).IsRefreshAssumed(); got != tt.want {
 				t.Errorf("%s: got %t", name, got)
 			}
 		}

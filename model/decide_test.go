@@ -14,9 +14,9 @@ func TestDecide(t *testing.T) {
 	const there, gone, dark = "/there", "/gone", "/dark"
 	yes, no := "exit 0", "exit 1"
 	guard := func(property, command string) model.Guard { return model.Guard{Property: property, Command: command} }
-	refreshed := model.Ask{Refresh: model.Yes, RefreshedBy: []string{"exec#p"}}
-	unfinished := model.Ask{ID: "exec#x", Unfinished: "r1"}
-	lost := model.Ask{Refresh: model.Yes, Owed: []model.OwedRefresh{{}}}
+	refreshed := model.Ask{Refresh: model.PendingRefresh{Due: model.Yes, By: []string{"exec#p"}}}
+	unfinished := model.Ask{ID: "exec#x", Last: model.LastRun{Unfinished: "r1"}}
+	lost := model.Ask{Refresh: model.PendingRefresh{Due: model.Yes, Owed: []model.OwedRefresh{{}}}}
 	tests := []struct {
 		name   string
 		cond   model.Guards
@@ -30,14 +30,23 @@ func TestDecide(t *testing.T) {
 		{name: "2: a refresh runs it", ask: refreshed, act: true, reason: "refreshed by exec#p"},
 		{name: "2: whatever creates and guards say", cond: model.Guards{Creates: []string{there}, Commands: []model.Guard{guard("unless", yes)}}, ask: refreshed, act: true, reason: "refreshed by exec#p"},
 		{name: "2: also when creates cannot be read", cond: model.Guards{Creates: []string{dark}}, ask: refreshed, act: true, reason: "refreshed by exec#p"},
-		{name: "2: owed from an earlier run", ask: model.Ask{Refresh: model.Yes, Owed: []model.OwedRefresh{{By: "exec#p", Since: "r1"}}}, act: true, reason: "refresh owed by exec#p since run r1"},
-		{name: "2: by this run and an earlier one", ask: model.Ask{Refresh: model.Yes, RefreshedBy: []string{"exec#p"}, Owed: []model.OwedRefresh{{By: "exec#p", Since: "r1"}, {By: "exec#q", Since: "r1"}}}, act: true, reason: "refreshed by exec#p, and owed by exec#q"},
+		{name: "2: owed from an earlier run", ask: model.Ask{Refresh: model.PendingRefresh{
+			Due: model.Yes, Owed: []model.OwedRefresh{{By: "exec#p", Since: "r1"}},
+		}}, act: true, reason: "refresh owed by exec#p since run r1"},
+		{name: "2: by this run and an earlier one", ask: model.Ask{Refresh: model.PendingRefresh{
+			Due: model.Yes, By: []string{"exec#p"},
+			Owed: []model.OwedRefresh{{By: "exec#p", Since: "r1"}, {By: "exec#q", Since: "r1"}},
+		}}, act: true, reason: "refreshed by exec#p, and owed by exec#q"},
 		{name: "2: a lost state does not override creates", cond: model.Guards{Creates: []string{there}}, ask: lost, reason: "creates /there exists", read: []string{"creates"}},
 		{name: "2: nor an error of creates", cond: model.Guards{Creates: []string{dark}}, ask: lost, err: "permission denied", read: []string{"creates"}},
 		{name: "2: a lost state overrides guards", cond: model.Guards{Creates: []string{gone}, Commands: []model.Guard{guard("unless", yes)}}, ask: lost, act: true, reason: "refresh owed because the state is missing"},
-		{name: "2: a change beside a lost state", cond: model.Guards{Creates: []string{there}}, ask: model.Ask{Refresh: model.Yes, RefreshedBy: []string{"exec#p"}, Owed: lost.Owed}, act: true, reason: "refreshed by exec#p"},
-		{name: "2: a cleanup after a lost state", cond: model.Guards{Creates: []string{there}}, ask: model.Ask{Refresh: model.Yes, Owed: []model.OwedRefresh{{IsCleanup: true}}}, act: true, reason: "refresh owed because the state is missing"},
-		{name: "2: a refresh that may come is none", cond: model.Guards{RefreshOnly: true}, ask: model.Ask{Refresh: model.Maybe}, reason: "refreshonly"},
+		{name: "2: a change beside a lost state", cond: model.Guards{Creates: []string{there}}, ask: model.Ask{Refresh: model.PendingRefresh{
+			Due: model.Yes, By: []string{"exec#p"}, Owed: lost.Refresh.Owed,
+		}}, act: true, reason: "refreshed by exec#p"},
+		{name: "2: a cleanup after a lost state", cond: model.Guards{Creates: []string{there}}, ask: model.Ask{Refresh: model.PendingRefresh{
+			Due: model.Yes, Owed: []model.OwedRefresh{{IsCleanup: true}},
+		}}, act: true, reason: "refresh owed because the state is missing"},
+		{name: "2: a refresh that may come is none", cond: model.Guards{RefreshOnly: true}, ask: model.Ask{Refresh: model.PendingRefresh{Due: model.Maybe}}, reason: "refreshonly"},
 		{name: "2: check makes it only due", cond: model.Guards{OnRefresh: model.RefreshChecks, Creates: []string{there}}, ask: refreshed, reason: "creates /there exists", read: []string{"creates"}},
 		{name: "2: check leaves out row 4", cond: model.Guards{OnRefresh: model.RefreshChecks, RefreshOnly: true}, ask: refreshed, act: true, reason: "refreshed by exec#p"},
 		{name: "2: check asks the guards", cond: model.Guards{OnRefresh: model.RefreshChecks, RefreshOnly: true, Commands: []model.Guard{guard("onlyif", no)}}, ask: refreshed, reason: "onlyif exit 1", read: []string{"onlyif"}},
@@ -97,7 +106,7 @@ func TestDecideUnread(t *testing.T) {
 			return 0, nil
 		},
 	}
-	d, err := c.Decide(t.Context(), model.Ask{SkipGuards: true})
+	d, err := c.Decide(t.Context(), model.Ask{CheckMode: model.CheckMode{SkipGuards: true}})
 	if diff := cmp.Diff([]string{"onlyif", "unless"}, d.Unread); err != nil || diff != "" || !d.Act {
 		t.Errorf("%+v, %v", d, err)
 	}

@@ -37,7 +37,7 @@ func (r *Resource) Check(ctx context.Context, ask Ask) (Decision, error) {
 	switch {
 	case err != nil:
 		return guards, err
-	case ask.Refresh == Yes && r.OnRefresh == RefreshRuns: // a refresh overrides the guards
+	case ask.Refresh.Due == Yes && r.OnRefresh == RefreshRuns: // a refresh overrides the guards
 		return r.checkOwn(ctx, ask)
 	case !guards.Act:
 		return r.keepRefreshOwed(guards, &ask), nil
@@ -67,7 +67,7 @@ func (r *Resource) checkOwn(ctx context.Context, ask Ask) (Decision, error) {
 // checkWaiting is Check for a resource that depends on unread facts. If an inherited guard skips the resource, the
 // facts are not needed. Its own guards do not run, because they may use those facts.
 func (r *Resource) checkWaiting(ctx context.Context, ask Ask) (Decision, error) {
-	if r.Guards.Inherited != nil && ask.Refresh != Yes {
+	if r.Guards.Inherited != nil && ask.Refresh.Due != Yes {
 		if guards, err := r.Guards.checkInherited(ctx, ask); err != nil || !guards.Act {
 			return guards, err
 		}
@@ -86,7 +86,7 @@ func (d *Decision) addPassedGuards(guards *Decision) {
 // keepRefreshOwed keeps the refresh of a service pending if an `onlyif` has skipped it, because the service still runs
 // with its previous configuration.
 func (r *Resource) keepRefreshOwed(skipped Decision, ask *Ask) Decision {
-	if ask.Refresh != Yes || ask.Early {
+	if ask.Refresh.Due != Yes || ask.Planned.Early {
 		return skipped
 	}
 	isService := slices.ContainsFunc(r.Objects.Claims, func(c Claim) bool { return c.Kind == ObjectUnit && c.IsExclusive() })
@@ -154,7 +154,7 @@ type InstanceGuard struct {
 	results map[guardPass]*guardOutcome
 }
 
-// guardPass identifies a traversal of the manifest, by Ask.Preview and Ask.IsRepeated.
+// guardPass identifies a traversal of the manifest, by Ask.Preview and Ask.Progress.IsRepeated.
 type guardPass struct{ isPreview, isRepeated bool }
 
 type guardOutcome struct {
@@ -173,14 +173,14 @@ func NewInstanceGuard(run GuardCheck) *InstanceGuard {
 func (g *InstanceGuard) check(ctx context.Context, ask Ask) (Decision, error) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	pass := guardPass{ask.Preview, ask.IsRepeated}
+	pass := guardPass{ask.Preview, ask.Progress.IsRepeated}
 	cached := g.results[pass]
 	if cached == nil {
 		d, err := g.run(ctx, Ask{
-			ID: ask.ID, SkipGuards: ask.SkipGuards, Recall: ask.Recall,
-			Preview: ask.Preview, IsRepeated: ask.IsRepeated,
+			ID: ask.ID, CheckMode: CheckMode{SkipGuards: ask.SkipGuards, Preview: ask.Preview},
+			Lookups: Lookups{Recall: ask.Recall}, Progress: RunProgress{IsRepeated: ask.Progress.IsRepeated},
 		})
-		cached = &guardOutcome{d, err, !ask.Early && ask.Ahead == nil && len(d.Unread) == 0}
+		cached = &guardOutcome{d, err, !ask.Planned.Early && ask.Planned.State == nil && len(d.Unread) == 0}
 		g.results[pass] = cached
 	} else if cached.err == nil && cached.Act && cached.isCertain {
 		return Decision{Act: true}, nil

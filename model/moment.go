@@ -11,7 +11,7 @@ type Moment struct {
 type phase int8
 
 const (
-	phaseAside phase = iota - 1 // a Check out of order; never later than another Moment
+	phaseUnordered phase = iota - 1 // a Check out of order; never later than another Moment
 	phaseFirstWalk
 	phaseSecondWalk
 	phaseAfterWalks
@@ -20,19 +20,18 @@ const (
 // Moment returns the point in the run at which this Check is called.
 func (a Ask) Moment() Moment {
 	switch {
-	case a.IsAfterWalks:
+	case a.Purpose == ForFinalState:
 		return Moment{phase: phaseAfterWalks}
-	case a.IsAside:
-		return Moment{phase: phaseAside}
-	case a.IsRepeated:
-		return Moment{phaseSecondWalk, a.Acted}
+	case a.Purpose.IsOutOfOrder():
+		return Moment{phase: phaseUnordered}
+	case a.Progress.IsRepeated:
+		return Moment{phaseSecondWalk, a.Progress.Acted}
 	}
-	return Moment{phaseFirstWalk, a.Acted}
+	return Moment{phaseFirstWalk, a.Progress.Acted}
 }
 
-// IsKnown reports whether m can be ordered within the run. It is false for an out-of-order Check (Ask.IsAside), unless
-// Ask.IsAfterWalks is set too.
-func (m Moment) IsKnown() bool { return m.phase != phaseAside }
+// IsKnown reports whether m can be ordered within the run. It is false for ForProbe and ForRecheck.
+func (m Moment) IsKnown() bool { return m.phase != phaseUnordered }
 
 // IsAfter reports whether resources of other types may have made changes between other and m.
 func (m Moment) IsAfter(other Moment) bool {

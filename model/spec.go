@@ -31,13 +31,13 @@ type About struct {
 	// Unconditional is set for a command without `onlyif`, `unless`, `creates` and `inputs`: nothing can show that its
 	// work is done.
 	Unconditional bool
-	// Independent is set if Check consults Ask.Ahead for everything that it reads, and Decision.Leaves lists everything
-	// that Run changes. A plan is then certain about the resource if all earlier changes are independent too.
+	// Independent is set if Check consults Ask.Planned.State for everything that it reads, and Decision.Leaves lists
+	// everything that Run changes. A plan is then certain about the resource if all earlier changes are independent too.
 	Independent bool
 	Joins       bool // Check uses Ask.Peers
 
 	Journaled  bool // the journal must record that the resource acts, even if it has no edges
-	KeepsState bool // Ask.LastState stays true while the resource acts, so a killed run does not lose it
+	KeepsState bool // Ask.Last.State stays true while the resource acts, so a killed run does not lose it
 
 	IsLoginKey bool     // the object is one or more ssh keys of an account
 	Stays      bool     // for a Type.Remove step: it keeps the object, whatever runs before it

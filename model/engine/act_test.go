@@ -195,7 +195,7 @@ func TestRestartOnTurnsARefreshIntoARestart(t *testing.T) {
 				{name: "conf", decision: model.Decision{Act: row.changes == "conf"}},
 				{name: "service", subscribe: "unit conf", resource: model.Resource{Edges: model.Edges{Restarts: row.restarts}}, decision: decidesToAct},
 			}, plan, engine.Options{}).spec("service")
-			if stage := service.stages[0]; !stage.Refreshed || stage.Restart != row.want || service.lastAsk.Restart != row.want {
+			if stage := service.stages[0]; !stage.Refreshed || stage.Restart != row.want || service.lastAsk.Refresh.Restart != row.want {
 				t.Errorf("refreshed: %v, restart: %v; want restart: %v", stage.Refreshed, stage.Restart, row.want)
 			}
 		})

@@ -36,6 +36,6 @@ func actsOnlyForRefresh(t *Node, d *model.Decision) bool {
 	case !r.IsCommand():
 		return len(d.Causes) > 0
 	}
-	isDue := d.Missing || t.Ask.Unfinished != "" || len(d.Guards) > 0
+	isDue := d.Missing || t.Ask.Last.Unfinished != "" || len(d.Guards) > 0
 	return !isDue && !r.Spec.About().Unconditional && r.InputFiles() == nil
 }

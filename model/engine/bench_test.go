@@ -19,7 +19,7 @@ func (f fixed) About() model.About {
 }
 
 func (f fixed) Check(_ context.Context, ask model.Ask) (model.Decision, error) {
-	return model.Decision{Act: f.act || ask.Refresh == model.Yes, Reason: "creates /etc/hostname exists"}, nil
+	return model.Decision{Act: f.act || ask.Refresh.Due == model.Yes, Reason: "creates /etc/hostname exists"}, nil
 }
 
 func (f fixed) Run(context.Context, model.Stage) (model.Effect, error) {

@@ -21,12 +21,12 @@ type closing struct {
 // Check lets the closer's own guards decide, if the pair is open or the closer is refreshed.
 func (c *closing) Check(ctx context.Context, ask model.Ask) (d model.Decision, err error) {
 	d.Reason = c.reason
-	if c.isOpen || ask.Refresh == model.Yes {
+	if c.isOpen || ask.Refresh.Due == model.Yes {
 		reason := c.reason
 		if !c.isOpen {
 			reason = explainRefresh(ask)
 		}
-		ask.Refresh = model.No // a refresh would override the guards
+		ask.Refresh.Due = model.No // a refresh would override the guards
 		if d, err = c.Spec.Check(ctx, ask); d.Act {
 			d.Reason = reason
 		}
@@ -37,7 +37,7 @@ func (c *closing) Check(ctx context.Context, ask model.Ask) (d model.Decision, e
 
 // explainRefresh returns why a closer runs although its pair is not open.
 func explainRefresh(ask model.Ask) string {
-	if len(ask.Owed) > 0 && ask.Owed[0].By == model.ByHand { // --only or --refresh
+	if len(ask.Refresh.Owed) > 0 && ask.Refresh.Owed[0].By == model.ByHand { // --only or --refresh
 		return "named on the command line"
 	}
 	return model.RefreshReason(ask)
@@ -49,9 +49,9 @@ func (w *walk) adaptCloser(p *pair, t Node) Node {
 	}
 	c := &closing{Spec: t.Resource.Spec, isOpen: w.mustClose(p.closer), reason: "closes " + p.Opener, early: p.early}
 	t.Resource = withSpec(t.Resource, c)
-	t.Ask.Owed = slices.DeleteFunc(t.Ask.Owed, func(o model.OwedRefresh) bool { return o.IsCleanup })
-	if c.isOpen || len(t.Ask.Owed)+len(t.Ask.RefreshedBy) == 0 {
-		t.Ask.Refresh = model.No // reports show a cleanup as a command that runs
+	t.Ask.Refresh.Owed = slices.DeleteFunc(t.Ask.Refresh.Owed, func(o model.OwedRefresh) bool { return o.IsCleanup })
+	if c.isOpen || len(t.Ask.Refresh.Owed)+len(t.Ask.Refresh.By) == 0 {
+		t.Ask.Refresh.Due = model.No // reports show a cleanup as a command that runs
 	}
 	if p.opener >= 0 && w.results[p.opener].Status.IsDue() { // in a plan, the opener may change what the guards read
 		t.MayBy = p.Opener
@@ -251,7 +251,7 @@ func (w *walk) staysClosed(ctx context.Context, spec *opening, checked *model.Re
 		return false
 	default:
 		checked.Status, checked.Reason, checked.Causes, checked.Guards = model.Stable, d.Reason, d.Causes, d.Guards
-		checked.Settles = spec.recheck.Refresh == model.Yes
+		checked.Settles = spec.recheck.Refresh.Due == model.Yes
 	}
 	ended := model.Record{Kind: model.RecordEnded, Run: w.plan.Run, ID: checked.ID, End: model.EndNothing} // its begin is in the journal
 	checked.Stop = w.opts.Journal.Append([]model.Record{ended}, false)

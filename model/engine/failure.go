@@ -16,7 +16,7 @@ func foreseeFailure(t *Node, d *model.Decision) (fails model.Certainty) {
 	for _, obstacle := range d.Obstacles {
 		switch {
 		case errors.Is(obstacle, model.ErrNotPermitted), t.Follows && errors.Is(obstacle, fs.ErrNotExist):
-		case t.unseen != "" || t.Ask.Ahead.Doubt() != "":
+		case t.unseen != "" || t.Ask.Planned.State.Doubt() != "":
 			fails = model.Maybe
 		default:
 			return model.Yes

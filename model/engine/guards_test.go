@@ -115,7 +115,7 @@ func checkGuardCases(t *testing.T, cases []guardCase) {
 }
 
 func TestGuardsRunBeforeCheck(t *testing.T) {
-	skip := model.Ask{SkipGuards: true}
+	skip := model.Ask{CheckMode: model.CheckMode{SkipGuards: true}}
 	checkGuardCases(t, []guardCase{
 		{name: "an own guard passes", own: "o:0", calls: "o check", want: "acts o"},
 		{name: "an own guard skips", own: "o:1", calls: "o", want: "rests o"},
@@ -145,11 +145,14 @@ func TestGuardsOfARefreshedResource(t *testing.T) {
 		{name: "check: a service, own", own: "o:1", isService: true, calls: "o", want: "rests o owed=1"},
 		{name: "check: a service, inherited", inherited: "a:1", isService: true, calls: "a", want: "rests a owed=1"},
 		{name: "check: unless drops it", own: "unless:0", isService: true, calls: "unless", want: "rests unless"},
-		{name: "check: early", own: "o:1", isService: true, ask: model.Ask{Early: true}, calls: "o", want: "rests o"},
+		{
+			name: "check: early", own: "o:1", isService: true,
+			ask: model.Ask{Planned: model.PlannedChanges{Early: true}}, calls: "o", want: "rests o",
+		},
 		{name: "check: the fact is needed", inherited: "a:1", lacksFact: true, want: "fails"},
 	}
 	for n := range cases {
-		cases[n].ask.Refresh, cases[n].ask.RefreshedBy = model.Yes, []string{"t#publisher"}
+		cases[n].ask.Refresh.Due, cases[n].ask.Refresh.By = model.Yes, []string{"t#publisher"}
 		if strings.HasPrefix(cases[n].name, "check:") {
 			cases[n].onRefresh = model.RefreshChecks
 		}
@@ -165,11 +168,20 @@ func TestAnInstanceGuardRunsOncePerTraversal(t *testing.T) {
 		want          string
 	}{
 		{name: "a certain pass loses its details", guard: "a:0", runs: 1, want: "acts"},
-		{name: "an early pass keeps them", guard: "a:0", first: model.Ask{Early: true}, runs: 1, want: "acts a"},
+		{
+			name: "an early pass keeps them", guard: "a:0",
+			first: model.Ask{Planned: model.PlannedChanges{Early: true}}, runs: 1, want: "acts a",
+		},
 		{name: "a skip", guard: "a:1", runs: 1, want: "rests a"},
 		{name: "an error", guard: "a:9", runs: 1, want: "fails"},
-		{name: "an apply after a plan", guard: "a:0", first: model.Ask{Preview: true}, runs: 2, want: "acts a"},
-		{name: "a second traversal", guard: "a:0", second: model.Ask{IsRepeated: true}, runs: 2, want: "acts a"},
+		{
+			name: "an apply after a plan", guard: "a:0", first: model.Ask{CheckMode: model.CheckMode{Preview: true}},
+			runs: 2, want: "acts a",
+		},
+		{
+			name: "a second traversal", guard: "a:0", second: model.Ask{Progress: model.RunProgress{IsRepeated: true}},
+			runs: 2, want: "acts a",
+		},
 	} {
 		t.Run(row.name, func(t *testing.T) {
 			log := &guardLog{}

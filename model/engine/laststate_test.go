@@ -23,7 +23,7 @@ type leaving struct {
 func (s *leaving) About() model.About { return model.About{KeepsState: s.keeps} }
 
 func (s *leaving) Check(_ context.Context, ask model.Ask) (model.Decision, error) {
-	s.asked = ask.LastState
+	s.asked = ask.Last.State
 	return model.Decision{Act: true}, nil
 }
 

@@ -22,28 +22,28 @@ func (w *walk) newNode(n int) Node {
 	}
 	t.Ask.ID = t.ID
 	if !r.Removal {
-		t.Ask.Owed = w.plan.Memory.OwedTo(r)
+		t.Ask.Refresh.Owed = w.plan.Memory.OwedTo(r)
 	}
 	if p := w.nodes[n].peer; p != nil {
 		t.Ask.Peers = p.list
 	}
-	t.Ask.Unfinished, t.Ask.Replaced = w.recallUnfinished(n)
-	t.Ask.LastState = w.recallLastState(n)
-	t.Ask.SkipGuards, t.Ask.Probe = w.opts.SkipGuards, w.opts.Probe
-	t.Ask.Acted, t.Ask.RemembersState = w.acted-w.actedOf[r.Type], w.opts.RemembersState
-	t.Ask.Early = t.Upstream != ""
+	t.Ask.Last.Unfinished, t.Ask.Last.Replaced = w.recallUnfinished(n)
+	t.Ask.Last.State = w.recallLastState(n)
+	t.Ask.SkipGuards, t.Ask.AskHelpers = w.opts.SkipGuards, w.opts.AskHelpers
+	t.Ask.Progress.Acted, t.Ask.RemembersState = w.acted-w.actedOf[r.Type], w.opts.RemembersState
+	t.Ask.Planned.Early = t.Upstream != ""
 	switch {
-	case len(t.Ask.RefreshedBy) > 0 || len(t.Ask.Owed) > 0:
-		t.Ask.Refresh = model.Yes
+	case len(t.Ask.Refresh.By) > 0 || len(t.Ask.Refresh.Owed) > 0:
+		t.Ask.Refresh.Due = model.Yes
 	case t.MayBy != "":
-		t.Ask.Refresh = model.Maybe
+		t.Ask.Refresh.Due = model.Maybe
 	}
-	t.Ask.Restart = w.restarts(r, t.Ask.Owed)
+	t.Ask.Refresh.Restart = w.restarts(r, t.Ask.Refresh.Owed)
 	t.follows, t.failure = w.past.changed || w.running+w.watching > 0, w.past.failure
 	if w.opts.Jobs == 1 { // only with one job does the apply follow manifest order
 		t.earlier = w.past.unseen
 	}
-	t.Stray = w.findStray(r, t.Ask.Owed)
+	t.Stray = w.findStray(r, t.Ask.Refresh.Owed)
 	t.failedIn = w.findFailedAttempt(n)
 	_, t.IsStopped = w.findStoppingFailure(n)
 	return w.adaptToPairs(t)
@@ -56,13 +56,13 @@ func (w *walk) addRefreshes(t *Node) {
 		switch {
 		case !e.Refresh:
 		case o.Refreshes == model.Yes:
-			t.Ask.RefreshedBy = append(t.Ask.RefreshedBy, o.ID)
+			t.Ask.Refresh.By = append(t.Ask.Refresh.By, o.ID)
 		case o.Refreshes == model.Maybe && t.MayBy == "":
 			t.MayBy = o.ID
 		}
 	}
-	t.Ask.RefreshedBy = slices.Compact(t.Ask.RefreshedBy) // rollback steps can share an id
-	t.Ask.AssumedPublishers = w.countAssumed(t.Resource, t.Ask.RefreshedBy)
+	t.Ask.Refresh.By = slices.Compact(t.Ask.Refresh.By) // rollback steps can share an id
+	t.Ask.Refresh.Assumed = w.countAssumed(t.Resource, t.Ask.Refresh.By)
 }
 
 // recallLastState returns the stored state of resource n, including any update by a failed first try.
@@ -91,7 +91,7 @@ func (w *walk) restarts(r *model.Resource, owed []model.OwedRefresh) bool {
 func (w *walk) lookAhead(n int, t *Node) {
 	node := &w.nodes[n]
 	if t.Follows = node.pending >= 0; t.Follows || w.removals {
-		t.Ask.Ahead = w.outcomes.PlannedState()
+		t.Ask.Planned.State = w.outcomes.PlannedState()
 	}
 	if !t.Follows {
 		return

@@ -75,7 +75,7 @@ func TestCheckInAPlanGetsThePlannedStateOfEarlierResources(t *testing.T) {
 		t.Run(row.name, func(t *testing.T) {
 			reader := row.reader
 			reader.name = "reader"
-			ahead := planScripted(t, append(row.earlier, reader)...).spec("reader").lastAsk.Ahead
+			ahead := planScripted(t, append(row.earlier, reader)...).spec("reader").lastAsk.Planned.State
 			if outcome, _ := ahead.Of(conf); outcome.Directory != row.isSeen || ahead.Doubt() != row.doubt {
 				t.Errorf("seen: %v, doubt %q; want %v, %q", outcome.Directory, ahead.Doubt(), row.isSeen, row.doubt)
 			}
@@ -92,7 +92,7 @@ func TestDependentOfARemovalIgnoresUnrelatedPlannedChanges(t *testing.T) {
 		scripted{name: "unrelated"},
 	)
 	for name, want := range map[string]bool{"removal": true, "reload": false, "unrelated": false} {
-		if got := w.spec(name).lastAsk.Early; got != want {
+		if got := w.spec(name).lastAsk.Planned.Early; got != want {
 			t.Errorf("%s follows a planned change: %v, want %v", name, got, want)
 		}
 	}

@@ -45,7 +45,7 @@ func (n *needy) Check(_ context.Context, ask model.Ask) (model.Decision, error) 
 		}
 	case "creates": // its path appears with its first try
 		isMissing := !slices.Contains(n.trail.tries, "creates!")
-		return model.Decision{Act: isMissing || ask.Unfinished != "", Missing: isMissing}, nil
+		return model.Decision{Act: isMissing || ask.Last.Unfinished != "", Missing: isMissing}, nil
 	case "guarded": // its guard says no after its first try
 		if slices.Contains(n.trail.tries, "guarded!") {
 			return model.Decision{Causes: []model.Cause{{Kind: model.CauseGuard, Property: "unless"}}}, nil
@@ -53,9 +53,9 @@ func (n *needy) Check(_ context.Context, ask model.Ask) (model.Decision, error) 
 	case "healed": // the package does its work
 		return model.Decision{Act: !n.isServed()}, nil
 	case "reader": // it reads the machine again only after another type has acted
-		return model.Decision{Act: ask.Acted > 0}, nil
+		return model.Decision{Act: ask.Progress.Acted > 0}, nil
 	case "subscriber":
-		return model.Decision{Act: ask.Refresh == model.Yes}, nil
+		return model.Decision{Act: ask.Refresh.Due == model.Yes}, nil
 	}
 	return model.Decision{Act: true}, nil
 }

@@ -165,7 +165,7 @@ func (w *walk) act(ctx context.Context, t Node) (model.Result, Rest) {
 	}
 	if c, ok := t.Resource.Spec.(*closing); ok && c.isOpen {
 		return w.actAsCloser(ctx, t, w.opts.Act)
-	} else if ok && c.early != nil && t.Ask.Refresh == model.No {
+	} else if ok && c.early != nil && t.Ask.Refresh.Due == model.No {
 		return *c.early, nil
 	}
 	return w.actIfOpened(ctx, t)

@@ -63,10 +63,10 @@ func TestChangesOfOtherPassesReachALaterCheck(t *testing.T) {
 	}
 	done := map[string]model.Result{"other#done": {ID: "other#done", Status: model.Changed, Acted: true}}
 	ask := walkScripted(t.Context(), list, model.Plan{Done: done}, engine.Options{Act: engine.Preview}).spec("reader").lastAsk
-	if !ask.Early {
+	if !ask.Planned.Early {
 		t.Error("a resource of an earlier pass hides the planned change of its dependency")
 	}
-	if ask.Acted != 1 {
-		t.Errorf("%d resources of other types have acted, want the one of the earlier pass", ask.Acted)
+	if ask.Progress.Acted != 1 {
+		t.Errorf("%d resources of other types have acted, want the one of the earlier pass", ask.Progress.Acted)
 	}
 }

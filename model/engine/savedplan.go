@@ -70,7 +70,7 @@ func allowsNoChange(was model.Status, t *Node, o *model.Result) bool {
 	switch {
 	case was == model.Stable, was == model.MayRun:
 		return true
-	case was == model.WouldRefresh && t.Ask.Refresh == model.No && t.Ignored != "":
+	case was == model.WouldRefresh && t.Ask.Refresh.Due == model.No && t.Ignored != "":
 		return true
 	}
 	return was.IsDue() && t.follows && o.Keep == "" && !slices.Contains(o.Causes, model.Cause{Kind: model.CauseGuard, Property: "onlyif"})

@@ -49,8 +49,8 @@ func TestSecondTryGetsTheStateThatTheFirstTryLeft(t *testing.T) {
 	}
 	memory := model.Memory{LastStates: map[string]string{"t#a": "old"}}
 	second := walkScripted(t.Context(), aroundAPackage(a), model.Plan{Memory: memory}, engine.Options{RemembersState: true}).spec("a")
-	if ask := second.lastAsk; ask.Unfinished != "r1" || ask.LastState != "" {
-		t.Errorf("unfinished in %q, last state %q; want r1 and none", ask.Unfinished, ask.LastState)
+	if ask := second.lastAsk; ask.Last.Unfinished != "r1" || ask.Last.State != "" {
+		t.Errorf("unfinished in %q, last state %q; want r1 and none", ask.Last.Unfinished, ask.Last.State)
 	}
 	if tag := second.stages[0].ProcessTag; tag == second.stages[1].ProcessTag {
 		t.Errorf("the processes of both tries have the tag %q", tag)

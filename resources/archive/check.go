@@ -68,10 +68,10 @@ func (v *view) action() model.Action {
 // archive only when the file is not the one that the last run saw.
 func (a *archive) Check(ctx context.Context, ask model.Ask) (model.Decision, error) {
 	d := model.Decision{Read: []string{a.decidingProperty()}}
-	a.unfinished = ask.Unfinished // Run is not told, and a half merged tree can look complete
+	a.unfinished = ask.Last.Unfinished // Run is not told, and a half merged tree can look complete
 	a.findProof = ask.Proof
-	a.byHand = !a.checksOnRefresh && slices.ContainsFunc(ask.Owed, func(o model.OwedRefresh) bool { return o.By == model.ByHand })
-	v, err := a.look(ctx, ask.LastState, ask.Unfinished)
+	a.byHand = !a.checksOnRefresh && slices.ContainsFunc(ask.Refresh.Owed, func(o model.OwedRefresh) bool { return o.By == model.ByHand })
+	v, err := a.look(ctx, ask.Last.State, ask.Last.Unfinished)
 	if err != nil {
 		return d, err
 	}
@@ -85,9 +85,9 @@ func (a *archive) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 		a.decideRefetch(ctx, &v, &d, ask)
 	case v.due():
 		d.Act, d.Reason, d.Action, d.Missing = true, strings.Join(v.reasons, "; "), v.action(), v.unpack || v.fetch && a.extract != ""
-		d.Obstacles = a.obstacles(&v, ask.Ahead)
+		d.Obstacles = a.obstacles(&v, ask.Planned.State)
 		a.showPurge(ctx, &v, &d, ask)
-		d.Foreseen, d.Reversal = a.isCertain(&v, ask.Ahead), a.listTargets(&v, ask)
+		d.Foreseen, d.Reversal = a.isCertain(&v, ask.Planned.State), a.listTargets(&v, ask)
 	case v.compare:
 		d.Act, d.MayChange, d.Reason = true, true, download.NewSource
 		d.Causes, d.Reversal = []model.Cause{{Kind: model.CauseManifestChanged, Property: "url"}}, &model.Reversal{}
@@ -153,7 +153,7 @@ func (a *archive) noteStable(v *view, ask model.Ask, d *model.Decision) {
 		if a.keeps() {
 			now.kept, now.version = v.keptSum, fileVersion(a.path, v.kept)
 		}
-		if now.source = a.source(); now.String() != ask.LastState {
+		if now.source = a.source(); now.String() != ask.Last.State {
 			d.LastState = now.String()
 		}
 	}

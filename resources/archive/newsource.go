@@ -37,7 +37,7 @@ func (a *archive) decideRefetch(ctx context.Context, v *view, d *model.Decision,
 	d.Causes = append(d.Causes, model.Cause{Kind: model.CauseManifestChanged, Property: "url"})
 	a.renew(v)
 	d.Missing = v.unpack // the next run repeats an unpacking that has failed
-	d.Obstacles, d.Reversal = a.obstacles(v, ask.Ahead), a.listTargets(v, ask)
+	d.Obstacles, d.Reversal = a.obstacles(v, ask.Planned.State), a.listTargets(v, ask)
 	a.showPurge(ctx, v, d, ask)
 }
 

@@ -41,7 +41,7 @@ func (a *archive) showPurge(ctx context.Context, v *view, d *model.Decision, ask
 		return
 	}
 	label, caveat := "removed unless it is in the archive", ", except what is in the archive, which is not downloaded yet"
-	if names, ok := a.readNames(ctx, v, ask.Early); ok {
+	if names, ok := a.readNames(ctx, v, ask.Planned.Early); ok {
 		paths, label, caveat = subtract(paths, names), "removed", ""
 	}
 	if paths = sortByLoss(paths, v); len(paths) > 0 {

@@ -101,9 +101,9 @@ func (c *command) listMissingAccounts(ahead *model.PlannedState, err error) (obs
 // because the lookup of its account has failed.
 func (c *command) decideWithoutAccount(ask model.Ask, err error) (model.Decision, error) {
 	switch {
-	case !ask.Early:
+	case !ask.Planned.Early:
 		return model.Decision{}, accounts.Advise(err)
-	case len(c.listMissingAccounts(ask.Ahead, err)) > 0:
+	case len(c.listMissingAccounts(ask.Planned.State, err)) > 0:
 		return model.Decision{}, err
 	}
 	decides := "inputs"

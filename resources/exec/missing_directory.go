@@ -20,7 +20,8 @@ func (f *fileCheck) checkDirectories(d *model.Decision) error {
 	if f == nil || len(f.now.files.Unmatched) == 0 {
 		return nil
 	}
-	if f.ask.Early || mayBeSkippedByGuard(d) { // a dependency may create the directory, or a guard may test for it
+	// A dependency may create the directory, or a guard may test for it.
+	if f.ask.Planned.Early || mayBeSkippedByGuard(d) {
 		return nil
 	}
 	if len(f.now.files.ListPaths()) > 0 {

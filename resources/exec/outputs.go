@@ -13,8 +13,8 @@ import (
 )
 
 // A command with `generates` appends a digest of its outputs to the three digests in its LastState. That state outlasts a
-// kill (About.KeepsState) and a failure, so that a retry still recognises a damaged output. Ask.Unfinished then shows
-// that the state is not from the latest attempt.
+// kill (About.KeepsState) and a failure, so that a retry still recognises a damaged output. Ask.Last.Unfinished then
+// shows that the state is not from the latest attempt.
 
 var generatesProperty = model.Property{
 	Name: "generates", Kind: model.Lines,
@@ -131,7 +131,7 @@ func splitState(state string) (inputs, outputs string) {
 // compareOutputs returns why a command with unchanged inputs has to run, or "".
 func (c *command) compareOutputs(ctx context.Context, dir string, ask *model.Ask) (string, error) {
 	now, err := c.inputs.readOutputs(ctx, dir)
-	_, last := splitState(ask.LastState)
+	_, last := splitState(ask.Last.State)
 	hasNames := now.Compared == last && len(now.Changes) > 0
 	switch {
 	case err != nil:
@@ -142,12 +142,12 @@ func (c *command) compareOutputs(ctx context.Context, dir string, ask *model.Ask
 		return "output " + now.Unmatched[0] + " is missing", nil
 	case now.Sum != last:
 		return strings.Join(describeFiles(&now, "output", last), ", "), nil
-	case ask.Unfinished != "":
-		return "the command did not succeed in run " + ask.Unfinished, nil
+	case ask.Last.Unfinished != "":
+		return "the command did not succeed in run " + ask.Last.Unfinished, nil
 	}
 	updateStamps(&now, ask)
-	repairRun(&now, ask.LastState)
-	if ask.RemembersState && !ask.IsAside {
+	repairRun(&now, ask.Last.State)
+	if ask.RemembersState && !ask.Purpose.IsOutOfOrder() {
 		recordCheckout(&now, c.sumCheckout(dir))
 	}
 	return "", nil

@@ -24,7 +24,7 @@ func TestCommandAsAnotherUserNeedsRoot(t *testing.T) {
 		denied bool
 	}{
 		{name: "a guard", values: map[string]model.Value{"unless": text("g")}, denied: true},
-		{name: "a guard that is not to be run", values: map[string]model.Value{"unless": text("g")}, ask: model.Ask{SkipGuards: true}, act: true, unread: 1},
+		{name: "a guard that is not to be run", values: map[string]model.Value{"unless": text("g")}, ask: model.Ask{CheckMode: model.CheckMode{SkipGuards: true}}, act: true, unread: 1},
 		{name: "creates alone", values: map[string]model.Value{"creates": text("/no/such")}, act: true},
 		{name: "creates decide before a guard", values: map[string]model.Value{"creates": text("/"), "unless": text("g")}},
 		{name: "nothing to look at", act: true},

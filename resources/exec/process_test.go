@@ -51,7 +51,10 @@ func TestCheckOfACommandWhoseUserThePlanCreates(t *testing.T) {
 		t.Run(row.name, func(t *testing.T) {
 			w := newWorkdir(t)
 			spec := w.load(oneExec(row.properties)).Manifest.Resources[0].Spec
-			d, err := spec.Check(t.Context(), model.Ask{Preview: true, Early: true, Ahead: planned.PlannedState()})
+			d, err := spec.Check(t.Context(), model.Ask{
+				CheckMode: model.CheckMode{Preview: true},
+				Planned:   model.PlannedChanges{Early: true, State: planned.PlannedState()},
+			})
 			message := ""
 			if err != nil {
 				message = err.Error()
@@ -200,7 +203,7 @@ func TestUndoAgainRefreshesTheCommandInARollback(t *testing.T) {
 		t.Fatal("undo: again: a rollback refreshes nothing")
 	}
 	step := resources.NewTable(w.world).Reversers[again.Reverser].Return(model.Return{UndoTarget: *again})
-	if d, err := step.Check(t.Context(), model.Ask{Refresh: model.Yes, RefreshedBy: []string{"file#conf"}}); err != nil || d.Reason != "refreshed by file#conf" {
+	if d, err := step.Check(t.Context(), model.Ask{Refresh: model.PendingRefresh{Due: model.Yes, By: []string{"file#conf"}}}); err != nil || d.Reason != "refreshed by file#conf" {
 		t.Errorf("undo: again: %+v, %v", d, err)
 	}
 }

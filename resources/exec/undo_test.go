@@ -11,7 +11,9 @@ import (
 
 func reverse(t *testing.T, values map[string]model.Value) *model.Reversal {
 	t.Helper()
-	d, err := declare(t, options(&runner{}), values).Check(t.Context(), model.Ask{NeedsReversal: true, Refresh: model.Yes, RefreshedBy: []string{"file#a"}})
+	d, err := declare(t, options(&runner{}), values).Check(t.Context(), model.Ask{
+		NeedsReversal: true, Refresh: model.PendingRefresh{Due: model.Yes, By: []string{"file#a"}},
+	})
 	if err != nil || d.Reversal == nil {
 		t.Fatalf("Check = %+v, %v", d, err)
 	}
@@ -64,7 +66,7 @@ func TestAnUndoRunsWithoutTheManifest(t *testing.T) {
 		stdin string
 	}{
 		{list("rm", "a b", "\xff"), model.Ask{}, []string{"rm", "a b", "\xff"}, ""},
-		{text("again"), model.Ask{Refresh: model.Yes, RefreshedBy: []string{"file#a"}}, []string{"make", "it"}, "input"},
+		{text("again"), model.Ask{Refresh: model.PendingRefresh{Due: model.Yes, By: []string{"file#a"}}}, []string{"make", "it"}, "input"},
 		{text("again"), model.Ask{}, nil, ""},
 	} {
 		subject := reverse(t, map[string]model.Value{

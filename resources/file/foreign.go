@@ -36,7 +36,7 @@ func (s *foreignFiles) add(c *comparison) error {
 		return nil
 	}
 	if s.written == nil {
-		s.written = parseWritten(s.ask.LastState)
+		s.written = parseWritten(s.ask.Last.State)
 	}
 	if c.have.Kind == disk.Directory {
 		return s.addDirectory(c.path)
@@ -87,7 +87,7 @@ func (s *foreignFiles) isExempt(c *comparison) bool {
 		return true
 	case c.path == s.path:
 		return s.hasOwnSecretMark() || s.matchesLastState(c) || s.matchesProof(c, recorded)
-	case recorded == "" && s.lacksWritten(s.ask.LastState):
+	case recorded == "" && s.lacksWritten(s.ask.Last.State):
 		return s.hasOwnSecretMark() // without a list, the mark may be about any file of the tree
 	}
 	switch listed := s.written.find(s.file, c.path); {
@@ -102,7 +102,7 @@ func (s *foreignFiles) isExempt(c *comparison) bool {
 
 // hasOwnSecretMark reports whether the last state has a secret mark that is about the resource's present path.
 func (s *foreignFiles) hasOwnSecretMark() bool {
-	state := s.ask.LastState
+	state := s.ask.Last.State
 	if !heldSecret(state) || strings.HasSuffix(state, inheritedMark) {
 		return false
 	}
@@ -112,7 +112,7 @@ func (s *foreignFiles) hasOwnSecretMark() bool {
 // matchesLastState compares the resource's own file with the digest or the stamp in its last state.
 func (s *foreignFiles) matchesLastState(c *comparison) bool {
 	key := s.w.Key(false)
-	last := s.parseLastState(key, s.ask.LastState)
+	last := s.parseLastState(key, s.ask.Last.State)
 	switch {
 	case last == nil || last.kind != disk.Regular:
 		return false

@@ -13,7 +13,7 @@ import (
 // foreseeEntry plans for a file or directory that an earlier resource will create, such as a new user's home. It returns
 // false if the caller should compare with the disk instead.
 func (f *file) foreseeEntry(ask model.Ask, d *model.Decision) bool {
-	ahead := ask.Ahead
+	ahead := ask.Planned.State
 	o := model.PathObject(f.path)
 	outcome, ok := ahead.Of(o)
 	if !ok {
@@ -44,7 +44,7 @@ func (f *file) foreseeContent(ask model.Ask, outcome model.Outcome, d *model.Dec
 	var after string
 	var declared desired
 	before, err := outcome.Content()
-	err = cmp.Or(err, f.visit(ask.Ahead, func(p desired) (err error) {
+	err = cmp.Or(err, f.visit(ask.Planned.State, func(p desired) (err error) {
 		declared = p
 		after, err = f.readLater(p)()
 		return err

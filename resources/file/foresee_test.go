@@ -41,7 +41,9 @@ func TestPlanComparesWithThePlannedStateOfAnEarlierResource(t *testing.T) {
 			row.planned.Object = model.PathObject(p.path("f"))
 			planned.Add("first", true, []model.Outcome{row.planned})
 			ahead := planned.PlannedState()
-			d, err := p.check(declareFiles(row.declaration), model.Ask{Preview: true, Ahead: ahead})
+			d, err := p.check(declareFiles(row.declaration), model.Ask{
+				CheckMode: model.CheckMode{Preview: true}, Planned: model.PlannedChanges{State: ahead},
+			})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -88,7 +90,7 @@ func TestPlannedStateThatLaterResourcesGet(t *testing.T) {
 	} {
 		t.Run(row.name, func(t *testing.T) {
 			p := newPlayground(t, row.entries)
-			d, err := p.check(declareFiles(row.declaration), model.Ask{Preview: true})
+			d, err := p.check(declareFiles(row.declaration), model.Ask{CheckMode: model.CheckMode{Preview: true}})
 			if err != nil || len(d.Leaves) != 1 {
 				t.Fatalf("leaves %+v, error %v", d.Leaves, err)
 			}

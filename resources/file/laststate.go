@@ -26,7 +26,7 @@ func heldSecret(lastState string) bool { return strings.HasSuffix(lastState, sec
 // heldSecretAt reports whether the last apply left a secret at path. The mark is in the resource's last state, or in the
 // path's ownership record, whichever resource wrote the file: kit.Env.ProveFile ends a fingerprint with the same mark.
 func heldSecretAt(ask *model.Ask, path string) bool {
-	return heldSecret(ask.LastState) || ask.Proof != nil && heldSecret(ask.Proof(model.PathObject(path)))
+	return heldSecret(ask.Last.State) || ask.Proof != nil && heldSecret(ask.Proof(model.PathObject(path)))
 }
 
 // declaresSecret reports whether the manifest puts a secret into the file.

@@ -10,7 +10,7 @@ import (
 )
 
 // noteTarget returns a note if the symlink that is about to be written will probably not work as meant. Check calls it only
-// for a change, so a symlink that is as declared gets no note. hasPendingDependency is Ask.Early.
+// for a change, so a symlink that is as declared gets no note. hasPendingDependency is Ask.Planned.Early.
 func (f *file) noteTarget(c *comparison, hasPendingDependency bool) []string {
 	const missing = "the link's target is missing, but exists beside the manifest: a relative target starts at the link's directory; "
 	switch {

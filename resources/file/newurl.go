@@ -51,13 +51,13 @@ func (f *downloaded) mark() string {
 
 // Check runs the file's Check, and also detects a changed URL.
 func (f *downloaded) Check(ctx context.Context, ask model.Ask) (model.Decision, error) {
-	whole := ask.LastState
+	whole := ask.Last.State
 	var source string
-	source, ask.LastState = f.splitState(whole)
+	source, ask.Last.State = f.splitState(whole)
 	d, err := f.file.Check(ctx, ask)
 	// If there is a diff, the content is downloaded anyway.
 	f.compares = d.Diff == "" && download.IsOtherSource(source, f.download.Source(f.w.Redact))
-	switch state := f.joinState(cmp.Or(d.LastState, ask.LastState)); {
+	switch state := f.joinState(cmp.Or(d.LastState, ask.Last.State)); {
 	case err != nil || d.Act:
 	case f.compares:
 		d.Act, d.MayChange, d.Reason = true, true, download.NewSource

@@ -265,7 +265,7 @@ func (s *search) isDeclared(path string) bool {
 	if disk.IsWithin(s.base.Dir, path) || disk.IsWithin(s.w.Disk.Real(s.base.Dir), resolved) || s.w.Disk.CheckOutsideState(path, s.w.StateDir, true) != nil {
 		return true
 	}
-	outcome, _ := s.ask.Ahead.Of(model.PathObject(path))
+	outcome, _ := s.ask.Planned.State.Of(model.PathObject(path))
 	return outcome.Absent
 }
 

@@ -74,7 +74,7 @@ func (t *treeAttribute) Check(ctx context.Context, ask model.Ask) (model.Decisio
 	if err != nil || len(d.Unread) > 0 {
 		return d, err
 	}
-	search, ok, err := t.prepare(ask.Ahead)
+	search, ok, err := t.prepare(ask.Planned.State)
 	if !ok {
 		if have, _ := t.dir.w.Disk.Look(t.dir.path); have.Kind == disk.Link { // the directory's own Check reports any error
 			d.Notes = append(d.Notes, fmt.Sprintf("recurse_%s does not follow the link %s; declare the directory that it leads to", t.name, t.dir.path))
@@ -93,7 +93,7 @@ func (t *treeAttribute) Check(ctx context.Context, ask model.Ask) (model.Decisio
 	if err := t.dir.w.Disk.MayGive(search.UID, search.GID); err != nil && len(d.Obstacles) == 0 {
 		d.Obstacles = []error{err}
 	}
-	d.MayChange = d.MayChange || ask.Ahead.ChangesBelow(t.dir.path)
+	d.MayChange = d.MayChange || ask.Planned.State.ChangesBelow(t.dir.path)
 	if ask.NeedsReversal {
 		d.Reversal = t.addTargets(d.Reversal, found.paths)
 	}

@@ -63,7 +63,7 @@ func TestEntriesThatARecursiveAttributeChanges(t *testing.T) {
 	} {
 		t.Run(row.name, func(t *testing.T) {
 			p := newPlayground(t, row.entries)
-			p.expect(p.describeBelow(p.check(declareFiles(row.declarations...), model.Ask{Owner: p.ownedBy(row.owners)})), row.want)
+			p.expect(p.describeBelow(p.check(declareFiles(row.declarations...), model.Ask{Lookups: model.Lookups{Owner: p.ownedBy(row.owners)}})), row.want)
 		})
 	}
 }
@@ -73,7 +73,9 @@ func TestRecursiveOwnerForAUserThatThePlanCreates(t *testing.T) {
 	planned.Add("user#new", true, []model.Outcome{{Object: model.UserObject("new-user")}})
 	p := newPlayground(t, "d/a")
 	yaml := declareFiles("d: ensure: directory, owner: new-user, recurse_owner: true")
-	p.expect(p.describeBelow(p.check(yaml, model.Ask{Ahead: planned.PlannedState()})), "d/a")
+	p.expect(p.describeBelow(p.check(yaml, model.Ask{
+		Planned: model.PlannedChanges{State: planned.PlannedState()},
+	})), "d/a")
 }
 
 // Validation does not resolve symlinks, so Check must refuse this path. The test never calls Run.

@@ -193,7 +193,7 @@ func addSecretMark(state, pathSum string) string {
 func (f *file) markSecret(ask model.Ask) string {
 	key := f.w.Key(!ask.Preview)
 	if key == nil {
-		return strings.TrimSuffix(ask.LastState, secretMark) + secretMark
+		return strings.TrimSuffix(ask.Last.State, secretMark) + secretMark
 	}
-	return addSecretMark(ask.LastState, f.sumPath(key))
+	return addSecretMark(ask.Last.State, f.sumPath(key))
 }

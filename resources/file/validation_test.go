@@ -126,12 +126,14 @@ func TestDiffOfACopyHidesASensitiveEntry(t *testing.T) {
 // A later manifest may no longer declare the secret, and its diff must not show the line that it removes.
 func TestDiffHidesASecretThatAFileHeldBefore(t *testing.T) {
 	p := newPlayground(t, "f=hunter2")
-	found, err := p.check(declareFiles("f: content: hunter2"), model.Ask{RemembersState: true})
+	found, err := p.check(declareFiles("f: content: hunter2"), model.Ask{
+		CheckMode: model.CheckMode{RemembersState: true},
+	})
 	if err != nil || found.Act {
 		t.Fatalf("%+v, %v", found, err)
 	}
 	p.world.Redact = nil
-	if d, err := p.check(declareFiles("f: content: public"), model.Ask{LastState: found.LastState}); err != nil || !d.Act || strings.Contains(d.Diff, "hunter2") {
+	if d, err := p.check(declareFiles("f: content: public"), model.Ask{Last: model.LastRun{State: found.LastState}}); err != nil || !d.Act || strings.Contains(d.Diff, "hunter2") {
 		t.Errorf("diff %q, error %v", d.Diff, err)
 	}
 }
@@ -140,7 +142,9 @@ func TestBackupFailsWithoutAStateDirectory(t *testing.T) {
 	p := newPlayground(t, "f")
 	p.world.StateDir = ""
 	yaml := declareFiles("f: content: new, backup: true")
-	if d, err := p.check(yaml, model.Ask{Preview: true}); err != nil || len(d.Obstacles) != 1 {
+	if d, err := p.check(yaml, model.Ask{
+		CheckMode: model.CheckMode{Preview: true},
+	}); err != nil || len(d.Obstacles) != 1 {
 		t.Errorf("obstacles %v, error %v", d.Obstacles, err)
 	}
 	if got := p.walk(yaml, engine.Apply); !strings.HasPrefix(got, "failed") {

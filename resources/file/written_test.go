@@ -15,7 +15,9 @@ import (
 func (p *playground) applyTree(last string) (next string, hasBackup bool) {
 	p.t.Helper()
 	spec := p.load("resources:\n" + declareFiles(copiedTree)).Resources[0].Spec
-	if _, err := spec.Check(p.t.Context(), model.Ask{LastState: last, RemembersState: true}); err != nil {
+	if _, err := spec.Check(p.t.Context(), model.Ask{
+		Last: model.LastRun{State: last}, CheckMode: model.CheckMode{RemembersState: true},
+	}); err != nil {
 		p.t.Fatal(err)
 	}
 	effect, err := spec.Run(p.t.Context(), model.Stage{LastState: last, RemembersState: true})

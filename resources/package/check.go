@@ -37,7 +37,7 @@ func (r *resource) Check(ctx context.Context, ask model.Ask) (model.Decision, er
 		return model.Decision{}, err
 	}
 	defer release()
-	c := &checking{db: db, m: db.manager, ask: ask, mem: parseMemory(ask.LastState), d: model.Decision{Read: []string{"package"}}}
+	c := &checking{db: db, m: db.manager, ask: ask, mem: parseMemory(ask.Last.State), d: model.Decision{Read: []string{"package"}}}
 	if c.r, err = r.bind(ctx, db, &c.mem, r.sourcePath()); err == nil {
 		err = c.decide(ctx)
 		c.noteRepository(ctx)
@@ -136,8 +136,8 @@ func (c *checking) moment() moment {
 
 // willChange reports whether an earlier resource of a plan changes a file, or one in a directory.
 func (c *checking) willChange(place string) bool {
-	_, isFile := c.ask.Ahead.Of(model.PathObject(place))
-	return isFile || c.ask.Ahead.ChangesBelow(place)
+	_, isFile := c.ask.Planned.State.Of(model.PathObject(place))
+	return isFile || c.ask.Planned.State.ChangesBelow(place)
 }
 
 // describeBlocker returns why queries cannot be answered now, "" when they can. err is that of
@@ -176,7 +176,7 @@ func (c *checking) decideSatisfied(ctx context.Context, v view) {
 	}
 	if len(names) == 0 {
 		c.r.rememberSuites(c.m, v.table, &c.mem)
-		if state := c.mem.String(); state != c.ask.LastState {
+		if state := c.mem.String(); state != c.ask.Last.State {
 			d.LastState = state
 		}
 		return

@@ -45,7 +45,7 @@ type common struct {
 }
 
 // unknown is the moment of a read outside of the turn of a resource.
-var unknown = model.Ask{IsAside: true}.Moment()
+var unknown = model.Ask{Purpose: model.ForProbe}.Moment()
 
 // read returns the installed packages. While the moment of the run is the same, not even the
 // files of the database are looked at.

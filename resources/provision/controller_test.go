@@ -54,7 +54,7 @@ func (s *site) runAsHost(d *model.Delegation, properties string, isPlan bool) (*
 	if len(problems) > 0 {
 		s.Fatal(problems)
 	}
-	o := engine.Options{Act: engine.Apply, Journal: engine.NoJournal{}, Now: time.Now, Probe: isPlan}
+	o := engine.Options{Act: engine.Apply, Journal: engine.NoJournal{}, Now: time.Now, AskHelpers: isPlan}
 	if isPlan {
 		o.Act = engine.Preview
 	}

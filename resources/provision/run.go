@@ -22,14 +22,14 @@ func (s *server) Check(ctx context.Context, ask model.Ask) (model.Decision, erro
 		return d, err
 	}
 	d.Reversal = &model.Reversal{Lasting: "it asks a helper"}
-	if ask.Refresh != model.Yes && len(d.Guards) == 0 && !d.Missing {
+	if ask.Refresh.Due != model.Yes && len(d.Guards) == 0 && !d.Missing {
 		d.Reason = "would ask the helper"
 	}
 	s.noteTokens(&d)
 	if s.place == onNoController {
 		return s.checkWithoutController(d)
 	}
-	if ask.Probe && !ask.SkipGuards {
+	if ask.AskHelpers && !ask.SkipGuards {
 		return s.foresee(ctx, d)
 	}
 	if ask.Preview {

@@ -270,7 +270,7 @@ func TestRefreshReachesAUnitThatRuns(t *testing.T) {
 
 func TestReasonNamesTheRefreshFirst(t *testing.T) {
 	w := work{steps: []step{{verb: "restart"}}, reasons: []string{"not enabled"}}
-	if got := w.reason(model.Ask{RefreshedBy: []string{"file#/etc/x"}}, true); got != "refreshed by file#/etc/x" {
+	if got := w.reason(model.Ask{Refresh: model.PendingRefresh{By: []string{"file#/etc/x"}}}, true); got != "refreshed by file#/etc/x" {
 		t.Errorf("reason %q", got)
 	}
 }

@@ -156,11 +156,11 @@ func (s *service) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 	if err := s.refuseSecondName(d.unit, u.ID); err != nil {
 		return model.Decision{}, err
 	}
-	if ask.Restart {
+	if ask.Refresh.Restart {
 		d.refresh = "restart"
 	}
-	refreshed := ask.Refresh == model.Yes && s.onRefresh == model.RefreshRuns
-	in := situation{refreshed: refreshed, linkless: ask.LastState == noLink, links: s.readLinks(m, u, ask.LastState)}
+	refreshed := ask.Refresh.Due == model.Yes && s.onRefresh == model.RefreshRuns
+	in := situation{refreshed: refreshed, linkless: ask.Last.State == noLink, links: s.readLinks(m, u, ask.Last.State)}
 	w, err := d.decide(u, in)
 	if refreshed && !w.isDue() && s.isBehindSocket(u) { // the socket listens while sshd is stopped
 		w.addMaybe("follow", u.ID, "its socket may have new ports")
@@ -184,13 +184,13 @@ func (s *service) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 		return planned, err
 	case err != nil && u.Stale: // what speaks against it may be gone once the files are loaded
 		decision = model.Decision{Act: true, MayChange: true, Reason: "its files changed since systemd loaded them; until then " + err.Error(), Reversal: decision.Reversal}
-	case err != nil && ask.Early: // the unit may exist by then
+	case err != nil && ask.Planned.Early: // the unit may exist by then
 		return model.Decision{}, err
 	case err != nil:
 		return model.Decision{}, suggestUnit(err, m)
 	case !w.isDue():
 		decision.Reason = describe(u)
-		if ask.RemembersState && in.links.state != ask.LastState {
+		if ask.RemembersState && in.links.state != ask.Last.State {
 			decision.LastState = in.links.state
 		}
 	}
@@ -201,7 +201,7 @@ func (s *service) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 	if !refreshed || s.ensure != "running" { // a refreshed one acts in any state
 		decision.Read = []string{"service"}
 	}
-	decision.Foreseen = ask.Early && !changesUnits(ask.Ahead)
+	decision.Foreseen = ask.Planned.Early && !changesUnits(ask.Planned.State)
 	if decision.Act && !s.machine.Root {
 		decision.Obstacles = append(decision.Obstacles, errNotRoot)
 	}

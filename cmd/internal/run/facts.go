@@ -29,7 +29,9 @@ func (j *Request) readFactsEarly(ctx context.Context, l *scope.Project) {
 	memory, lost, ok := j.peekState(l)
 	preview := func(ctx context.Context, t engine.Node) (model.Result, engine.Rest) {
 		t.Ask.Recall = l.Guards.Recall
-		t.Ask.IsAside = l.HasAssumedFacts() // no reload may follow, so types must not reuse what they read before the lock
+		if l.HasAssumedFacts() { // no reload may follow, so types must not reuse what they read before the lock
+			t.Ask.Purpose = model.ForProbe
+		}
 		return engine.Preview(ctx, t)
 	}
 	for goesOn := ok; goesOn && l.Refused == nil; {

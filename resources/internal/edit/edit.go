@@ -240,13 +240,13 @@ func (e missingError) Error() string {
 
 // Check computes the edit, using the content that the file will have after earlier resources have run.
 func (p *piece) Check(_ context.Context, ask model.Ask) (model.Decision, error) {
-	f, err := p.editor.env.ReadFile(ask.Ahead, p.path)
+	f, err := p.editor.env.ReadFile(ask.Planned.State, p.path)
 	if err != nil {
 		return unread(err)
 	}
 	r, err := p.edit(f)
 	switch {
-	case errors.Is(err, missingError{p.path}) && (ask.Early || ask.Ahead.Doubt() != ""):
+	case errors.Is(err, missingError{p.path}) && (ask.Planned.Early || ask.Planned.State.Doubt() != ""):
 		return p.await()
 	case errors.Is(err, missingError{p.path}): // an earlier package may install the file
 		return model.Decision{}, model.UnreadyError{Err: err, Words: p.path + " does not exist"}
@@ -255,7 +255,7 @@ func (p *piece) Check(_ context.Context, ask model.Ask) (model.Decision, error) 
 	case r.Kind == textedit.Skipped:
 		return model.Decision{Reason: "no line matches"}, nil
 	case !r.Changed():
-		p.noteHeader(ask.LastState)
+		p.noteHeader(ask.Last.State)
 		d := f.Unchanged("as declared")
 		p.renew(&d, ask)
 		return d, nil
@@ -267,7 +267,7 @@ func (p *piece) decideChange(ask model.Ask, f kit.File, r textedit.Result) model
 	secrecy, isPrivate := p.findSecrecy(), f.Private
 	f.Private = f.Private || secrecy.isClosed
 	d := describe(p.ref.Type, f, r)
-	hidden := p.sensitive || strings.Contains(ask.LastState, hadSecret) && !p.containsSecret()
+	hidden := p.sensitive || strings.Contains(ask.Last.State, hadSecret) && !p.containsSecret()
 	d.Diff = p.editor.diff(f, r.Text, hidden, secrecy.hasSecret)
 	if isPrivate {
 		d.ShownDiff = kit.HideReadLines(d.Diff, p.isReplacement())
@@ -279,14 +279,15 @@ func (p *piece) decideChange(ask model.Ask, f kit.File, r textedit.Result) model
 			d.Leaves[i].Private = true
 		}
 	}
-	d.Obstacles, d.Reversal = p.writer.Obstacles(ask.Ahead, f), p.writer.Reversal(ask, f, hidden || secrecy.hasSecret)
+	planned := ask.Planned
+	d.Obstacles, d.Reversal = p.writer.Obstacles(planned.State, f), p.writer.Reversal(ask, f, hidden || secrecy.hasSecret)
 	if d.Reversal != nil {
 		d.Reversal.Goal = fmt.Sprintf("%x", sha256.Sum256([]byte(p.selfDirs.MakeRelative(p.path+"\x00"+p.text+p.declared))))
 	}
-	if !f.Exists && p.editor.env.LacksDirectory(ask.Ahead, p.path) && !ask.Early && ask.Ahead.Doubt() == "" {
+	if !f.Exists && p.editor.env.LacksDirectory(planned.State, p.path) && !planned.Early && planned.State.Doubt() == "" {
 		d.Obstacles = []error{p.adviseDirectory()}
 	}
-	d.Traces = p.listTraces(f, r, p.listMarks(r, ask.LastState))
+	d.Traces = p.listTraces(f, r, p.listMarks(r, ask.Last.State))
 	return d
 }
 

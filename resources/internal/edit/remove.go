@@ -78,7 +78,7 @@ func (p *piece) renew(d *model.Decision, ask model.Ask) {
 	if !ask.RemembersState || p.line != nil && (p.line.Absent || p.isReplacement()) {
 		return
 	}
-	marks := ask.LastState
+	marks := ask.Last.State
 	if p.containsSecret() && !strings.Contains(marks, hadSecret) {
 		marks += hadSecret
 		d.LastState = marks
@@ -192,7 +192,7 @@ func (r *removal) About() model.About { return model.About{Independent: true} }
 
 // Check plans the removal if the line or block is still in the file.
 func (r *removal) Check(_ context.Context, ask model.Ask) (model.Decision, error) {
-	f, err := r.editor.env.ReadFile(ask.Ahead, r.path)
+	f, err := r.editor.env.ReadFile(ask.Planned.State, r.path)
 	if err != nil {
 		return unread(err)
 	}
@@ -207,7 +207,7 @@ func (r *removal) Check(_ context.Context, ask model.Ask) (model.Decision, error
 		return model.Decision{Keep: "it belongs to " + owner, Prospects: model.Prospects{IsTakenOver: true}}, nil
 	}
 	d, hidden := describe(r.noun, f, result), strings.Contains(r.marks, hadSecret)
-	d.Diff, d.Obstacles = r.editor.diff(f, result.Text, hidden, true), r.writer.Obstacles(ask.Ahead, f)
+	d.Diff, d.Obstacles = r.editor.diff(f, result.Text, hidden, true), r.writer.Obstacles(ask.Planned.State, f)
 	d.ShownDiff = f.HidePrivate(d.Diff)
 	d.Reversal = r.writer.Reversal(ask, f, hidden)
 	return d, nil

@@ -73,7 +73,7 @@ func (*removal) About() model.About { return model.About{Independent: true} }
 
 // Check decides to remove the path if it still matches a recorded fingerprint.
 func (r *removal) Check(_ context.Context, ask model.Ask) (model.Decision, error) {
-	v, err := r.judge(ask.Ahead)
+	v, err := r.judge(ask.Planned.State)
 	if err != nil || v.keep != "" || v.Kind == disk.Missing && v.Remains == "" {
 		return model.Decision{Keep: v.keep}, err
 	}

@@ -102,7 +102,7 @@ func (r *pathReturn) isUnproven(p present) bool {
 
 // Check compares the path with its snapshot.
 func (r *pathReturn) Check(_ context.Context, ask model.Ask) (model.Decision, error) {
-	p, err := r.look(ask.Ahead)
+	p, err := r.look(ask.Planned.State)
 	if err != nil || p.keep != "" {
 		return model.Decision{Keep: p.keep}, err
 	}
@@ -114,7 +114,7 @@ func (r *pathReturn) Check(_ context.Context, ask model.Ask) (model.Decision, er
 		c.Action, c.Reason = model.ActionChange, "a killed run left "+p.Remains
 	}
 	c.Act, c.Diff, c.Warnings = true, r.diff(p), r.warnOfGrants(p.State)
-	c.Reentries = r.listReentries(p.State, ask.Ahead)
+	c.Reentries = r.listReentries(p.State, ask.Planned.State)
 	if r.IsMixed && p.Kind == disk.Regular {
 		c.Notes = append(c.Notes, "something else has changed it too, so its present content goes into the backup")
 	}

@@ -25,7 +25,7 @@ type Change struct {
 	// or nil.
 	Amend  func(*Table) []string
 	Finish func(context.Context, *Table, *model.Effect) error
-	Early  bool // see model.Ask.Early
+	Early  bool // see model.Ask.Planned.Early
 
 	Inquiry
 	// HandOver reports whether --next-login is set, and whether that login worked for another account. It may be nil.
@@ -70,8 +70,10 @@ func (c *Change) SSHD(user string, groups []string) sshd.Settings {
 // IsBlind reports whether programs such as sudo cannot be queried: without root, or with --no-guards.
 func (c *Change) IsBlind() bool { return !c.db.env.Root || c.ask.SkipGuards }
 
-// Departure returns model.Ask.Departure, or the zero value if the account is still declared.
-func (c *Change) Departure() model.Departure { return *cmp.Or(c.ask.Departure, &model.Departure{}) }
+// Departure returns model.Ask.Planned.Departure, or the zero value if the account is still declared.
+func (c *Change) Departure() model.Departure {
+	return *cmp.Or(c.ask.Planned.Departure, &model.Departure{})
+}
 
 // FindProof returns the fingerprint in settle's ownership record for o. It returns "" in a plan, or if there is no record.
 func (c *Change) FindProof(o model.Object) string {
@@ -115,13 +117,13 @@ func (s *Spec) Drive() model.Spec {
 }
 
 func (s *Spec) compare(ctx context.Context, ask model.Ask) (*kit.Change, error) {
-	c := &Change{Change: kit.Change{Object: s.Account}, Account: s.Account, Owner: ask.Owner, Early: ask.Early, Inquiry: s.DB.Inquire(ctx), db: s.DB, ask: ask}
+	c := &Change{Change: kit.Change{Object: s.Account}, Account: s.Account, Owner: ask.Owner, Early: ask.Planned.Early, Inquiry: s.DB.Inquire(ctx), db: s.DB, ask: ask}
 	if handOver := s.DB.env.HandOver; handOver != nil {
 		c.HandOver = func() (bool, bool) { return handOver(ctx, ask.Preview) }
 	}
 	t, err := s.DB.Read(ctx, ask, s.Names)
 	if err == nil {
-		err = s.Decide(t, ask.Ahead, c)
+		err = s.Decide(t, ask.Planned.State, c)
 	}
 	switch {
 	case errors.Is(err, errNotAsked), errors.Is(err, model.ErrNotPermitted):

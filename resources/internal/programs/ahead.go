@@ -39,8 +39,8 @@ func (r *resource) leave(c *change, ask model.Ask, have state) {
 	a.mutex.Lock()
 	defer a.mutex.Unlock()
 	a.due = slices.DeleteFunc(a.due, func(l leaving) bool { return l.object == r.object })
-	isItsTurn := ask.Preview && !ask.IsAside // pruning also calls Check early, out of order
-	if isItsTurn && c.Action != model.NoAction && c.Keep == "" && len(have[saysLeaves]) > 0 {
+	isInOrder := ask.Preview && !ask.Purpose.IsOutOfOrder() // pruning also calls Check early, out of order
+	if isInOrder && c.Action != model.NoAction && c.Keep == "" && len(have[saysLeaves]) > 0 {
 		a.due = append(a.due, leaving{r.object, have[saysLeaves]})
 	}
 }

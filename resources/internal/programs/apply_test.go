@@ -31,7 +31,7 @@ func TestApply(t *testing.T) {
 		{name: "get fails after set", get: "absent", after: "exit 1", want: "error: after set: get: exit 1"},
 		{
 			name: "set fails",
-			get:  "present @drift=old", set: "say broken; exit 4", ask: model.Ask{LastState: "color"},
+			get:  "present @drift=old", set: "say broken; exit 4", ask: model.Ask{Last: model.LastRun{State: "color"}},
 			want: "error: set: exit 4: broken | Exit: 4 | Began: true | Effect.LastState: color | calls: [get;set]",
 		},
 		{
@@ -195,7 +195,7 @@ func TestPrune(t *testing.T) {
 		{
 			name:     "another resource manages its path",
 			typeKeys: "prune: true\nowns: ['DIR/x']", get: "present",
-			ask:  model.Ask{Owner: func(model.Object) string { return "file#x" }},
+			ask:  model.Ask{Lookups: model.Lookups{Owner: func(model.Object) string { return "file#x" }}},
 			want: "Keep: file#x still needs DIR/x",
 		},
 	})

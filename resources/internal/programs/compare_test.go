@@ -49,10 +49,13 @@ func TestCompare(t *testing.T) {
 		},
 		{
 			name: "an unfinished change is repeated",
-			get:  "present", ask: model.Ask{Unfinished: "run"},
+			get:  "present", ask: model.Ask{Last: model.LastRun{Unfinished: "run"}},
 			want: "Action: change | its last change did not finish",
 		},
-		{name: "guards are skipped", ask: model.Ask{SkipGuards: true}, want: "Unread: get | calls: []"},
+		{
+			name: "guards are skipped", ask: model.Ask{CheckMode: model.CheckMode{SkipGuards: true}},
+			want: "Unread: get | calls: []",
+		},
 		{name: "the script refuses", get: "say @refuse=locked", want: "error: locked"},
 		{
 			name: "@unknown in a plan",
@@ -87,10 +90,13 @@ func TestCompare(t *testing.T) {
 		{name: "a new alert", get: "present @alert=full", want: "Alerts: full | LastState: @alerted"},
 		{
 			name: "a repeated alert",
-			get:  "present @alert=full", ask: model.Ask{LastState: "color @alerted"},
+			get:  "present @alert=full", ask: model.Ask{Last: model.LastRun{State: "color @alerted"}},
 			want: "Notes: full | LastState: color @alerted", not: "Alerts:",
 		},
-		{name: "an alert ends", get: "present", ask: model.Ask{LastState: "@alerted"}, want: "LastState: @calm"},
+		{
+			name: "an alert ends", get: "present", ask: model.Ask{Last: model.LastRun{State: "@alerted"}},
+			want: "LastState: @calm",
+		},
 		{name: "a metric", get: "present @metric=age=1.5", want: "Gauges: map[age:1.5]"},
 		{name: "too many notes", get: "present; seq -f @note=%g 101", want: "Notes: 100", not: "Notes: 101"},
 	})
@@ -110,7 +116,7 @@ func TestSecretsAreNeitherShownNorRecorded(t *testing.T) {
 		},
 		{
 			name:     "a property had a secret in the previous run",
-			declared: "color: red", get: "present color=old-word", ask: model.Ask{LastState: "color"},
+			declared: "color: red", get: "present color=old-word", ask: model.Ask{Last: model.LastRun{State: "color"}},
 			want: "Action: change", not: "old-word",
 		},
 		{
@@ -146,10 +152,24 @@ func TestScriptEnvironment(t *testing.T) {
 			want: "error: a b k=v true",
 		},
 		{
-			name: "the phase of the run",
-			ask:  model.Ask{IsSecondLook: true, IsHeld: true, Reached: []string{"22"}},
-			get:  "present @note=$SETTLE_SECOND_LOOK,$SETTLE_HELD,$SETTLE_REACHED",
-			want: "Notes: 1,1,22",
+			name: "a recheck", ask: model.Ask{Purpose: model.ForRecheck},
+			get:  "present @note=$SETTLE_SECOND_LOOK,$SETTLE_HELD,end",
+			want: "Notes: 1,,end",
+		},
+		{
+			name: "a read outside a Check", ask: model.Ask{Purpose: model.ForReading},
+			get:  "present @note=$SETTLE_SECOND_LOOK,$SETTLE_HELD,end",
+			want: "Notes: 1,,end",
+		},
+		{
+			name: "a hold", ask: model.Ask{Purpose: model.ForHold},
+			get:  "present @note=$SETTLE_SECOND_LOOK,$SETTLE_HELD,end",
+			want: "Notes: ,1,end",
+		},
+		{
+			name: "a probe", ask: model.Ask{Purpose: model.ForProbe},
+			get:  "present @note=$SETTLE_SECOND_LOOK,$SETTLE_HELD,end",
+			want: "Notes: ,,end",
 		},
 		{
 			name:    "only some variables are inherited",

@@ -232,6 +232,6 @@ func apply(f *fixture) {
 }
 
 var (
-	plan      = model.Ask{Preview: true}
-	refreshed = model.Ask{Refresh: model.Yes, RefreshedBy: []string{"file#config"}}
+	plan      = model.Ask{CheckMode: model.CheckMode{Preview: true}}
+	refreshed = model.Ask{Refresh: model.PendingRefresh{Due: model.Yes, By: []string{"file#config"}}}
 )

@@ -51,7 +51,7 @@ func (r *resource) reverse(c *change, have state, ask model.Ask) *model.Reversal
 	switch {
 	case !ask.NeedsReversal:
 		return nil
-	case ask.IsHeld && c.Action != model.NoAction: // during an undo hold, the caller needs only the `@stays` text
+	case ask.Purpose == model.ForHold && c.Action != model.NoAction: // the caller needs only the `@stays` text
 		return &model.Reversal{Remainder: r.join(have[saysStays])}
 	case !r.Undo:
 		return &model.Reversal{Lasting: "its type has no undo"}
@@ -59,7 +59,7 @@ func (r *resource) reverse(c *change, have state, ask model.Ask) *model.Reversal
 		return &model.Reversal{}
 	}
 	proof := ""
-	if ask.Proof != nil && ask.Unfinished == "" { // after an unfinished `set`, the record may not match the object
+	if ask.Proof != nil && ask.Last.Unfinished == "" { // after an unfinished `set`, the record may not match the object
 		proof = ask.Proof(r.object)
 	}
 	former, lasting := r.findFormer(have, proof)

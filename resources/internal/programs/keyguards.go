@@ -197,7 +197,7 @@ func (r *resource) judgeKeys(ctx context.Context, ask model.Ask, c *kit.Change) 
 		return c, nil
 	}
 	name := r.textOf("user")
-	file, err := r.env.ReadFile(ask.Ahead, r.keys.file)
+	file, err := r.env.ReadFile(ask.Planned.State, r.keys.file)
 	if err != nil {
 		return nil, err
 	}
@@ -229,13 +229,13 @@ func (r *resource) judgeKeys(ctx context.Context, ask model.Ask, c *kit.Change) 
 // doubtKeys makes the plan show "may run" if a resource of another type, such as a pruned `line`, first removes a declared
 // key.
 func (r *resource) doubtKeys(ask model.Ask) {
-	if ask.Ahead == nil || r.Absent {
+	if ask.Planned.State == nil || r.Absent {
 		return
 	}
-	file, _ := r.env.ReadFile(ask.Ahead, r.keys.file) // `get` just read it successfully
+	file, _ := r.env.ReadFile(ask.Planned.State, r.keys.file) // `get` just read it successfully
 	text := applyDiff(file.Text, r.keys.diff)
 	if slices.ContainsFunc(r.listKeys(), func(key keyLine) bool { return !strings.Contains(text, sshkeys.KeyOf(key.rest)) }) {
-		ask.Ahead.Distrust(model.PathObject(r.keys.file))
+		ask.Planned.State.Distrust(model.PathObject(r.keys.file))
 	}
 }
 

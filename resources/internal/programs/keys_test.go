@@ -148,7 +148,9 @@ func TestPruneKeys(t *testing.T) {
 		},
 		{
 			name: "a user resource manages the keys",
-			get:  found, ask: model.Ask{Owner: func(model.Object) string { return "user#no-such-user" }},
+			get:  found, ask: model.Ask{
+				Lookups: model.Lookups{Owner: func(model.Object) string { return "user#no-such-user" }},
+			},
 			want: "calls: []",
 		},
 	})

@@ -89,7 +89,7 @@ func (l *listing) markDeclared(ctx context.Context) {
 		if listed[r.object.Name] {
 			continue
 		}
-		have, _ := r.get(ctx, model.Ask{IsSecondLook: true}) // on error nothing is marked; a plan reports it
+		have, _ := r.get(ctx, model.Ask{Purpose: model.ForReading}) // on error nothing is marked; a plan reports it
 		for _, object := range have[saysObject] {
 			declared[object] = true
 		}

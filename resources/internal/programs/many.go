@@ -63,7 +63,10 @@ func (b batchable) ReadBatch(ctx context.Context, batch []model.Batchable, isRec
 			byUser[r.RunAs], places[r] = append(byUser[r.RunAs], r), i
 		}
 	}
-	ask := model.Ask{IsSecondLook: isRecheck}
+	var ask model.Ask
+	if isRecheck {
+		ask.Purpose = model.ForRecheck
+	}
 	ctx, cancel := context.WithTimeout(ctx, manyTimeout)
 	defer cancel()
 	for _, all := range byUser {

@@ -110,7 +110,8 @@ func (k *kind) readLockOut(ctx context.Context, reached []string) (found model.L
 	}
 	for _, id := range slices.Sorted(maps.Keys(watched)) {
 		r := watched[id]
-		have, _ := r.get(ctx, model.Ask{IsSecondLook: true, Reached: reached}) // a failed `get` counts as no lockout
+		// A failed `get` counts as no lockout.
+		have, _ := r.get(ctx, model.Ask{Purpose: model.ForReading}, tellReached(reached)...)
 		found.Reached = append(found.Reached, have[saysReached]...)
 		if len(have[saysLockOut]) > 0 {
 			found.Now = errors.New(r.join(have[saysLockOut]))

@@ -17,7 +17,7 @@ func (r *resource) addReadings(c *change, have state, ask model.Ask) {
 		c.Gauges, _ = parseGauges(have[saysMetric]) // parseState validated them
 	}
 	alerts := r.addNotes(nil, nil, have[saysAlert]...)
-	wasAlerted := parseLastState(ask.LastState).isAlerted()
+	wasAlerted := parseLastState(ask.Last.State).isAlerted()
 	if !wasAlerted && !ask.Preview {
 		c.Alerts = alerts
 	}

@@ -155,7 +155,7 @@ func (r *Runner) describe(ctx context.Context, s model.UndoTarget, dir string) (
 	if err != nil || s.Part == model.PartRefresh {
 		return model.Snapshot{State: []byte(s.Detail)}, err
 	}
-	have, err := declared.get(ctx, model.Ask{IsSecondLook: true})
+	have, err := declared.get(ctx, model.Ask{Purpose: model.ForReading})
 	if err == nil && !have.isPresent() && len(have[saysRefuse]) > 0 { // after `@refuse`, the object may exist anyway
 		err = declared.refuse(have)
 	}
@@ -207,13 +207,13 @@ func (r *resource) compareFormer(ctx context.Context, ask model.Ask) (*kit.Chang
 	if len(have[saysRefuse]) > 0 {
 		return &kit.Change{Decision: model.Decision{Keep: r.join(have[saysRefuse])}}, nil
 	}
-	last := parseLastState(ask.LastState)
+	last := parseLastState(ask.Last.State)
 	r.onceSecret = r.onceSecret.merge(last.secrets())
 	c, err := r.findChange(have)
 	if err != nil {
 		return nil, err
 	}
-	ask.Refresh = model.No // undo runs refreshes as a separate step
+	ask.Refresh.Due = model.No // undo runs refreshes as a separate step
 	if _, err := r.complete(c, have, ask); err != nil {
 		return nil, err
 	}
@@ -228,11 +228,11 @@ func (r *resource) compareFormer(ctx context.Context, ask model.Ask) (*kit.Chang
 // back.
 func (r *resource) compareRefreshed(ctx context.Context, ask model.Ask) (*kit.Change, error) {
 	c := &change{Change: kit.Change{Object: r.object}}
-	c.LastState = ask.LastState
-	if ask.Refresh != model.Yes {
+	c.LastState = ask.Last.State
+	if ask.Refresh.Due != model.Yes {
 		return &c.Change, nil
 	}
-	have, err := r.get(ctx, model.Ask{IsSecondLook: true})
+	have, err := r.get(ctx, model.Ask{Purpose: model.ForReading})
 	if err == nil && have.isPresent() {
 		r.prepare(c, ask)
 	}

@@ -14,7 +14,9 @@ import (
 
 // lastApplied returns an Ask whose ownership record has the given properties.
 func lastApplied(properties string) model.Ask {
-	return model.Ask{Proof: func(model.Object) string { return `{"properties":` + properties + `}` }}
+	return model.Ask{
+		Lookups: model.Lookups{Proof: func(model.Object) string { return `{"properties":` + properties + `}` }},
+	}
 }
 
 func TestWhichChangesCanBeUndone(t *testing.T) {
@@ -55,7 +57,7 @@ func TestWhichChangesCanBeUndone(t *testing.T) {
 		{name: "files are destroyed", get: `absent "@loses=DIR/calls"`, want: "Lasting: it loses DIR/calls"},
 		{
 			name: "the change is on hold",
-			get:  "absent @stays=logs", ask: model.Ask{IsHeld: true},
+			get:  "absent @stays=logs", ask: model.Ask{Purpose: model.ForHold},
 			want: "Remainder: logs", not: "Targets",
 		},
 	})

@@ -32,7 +32,10 @@ func TestGetMany(t *testing.T) {
 		{name: "the call fails", verb: each + "; exit 1", want: "calls: [get_many;get;get]"},
 		{name: "a number is repeated", verb: each + "; each 1", want: "calls: [get_many;get;get]"},
 		{name: "output precedes the first number", verb: "say hello; " + each, want: "calls: [get_many;get;get]"},
-		{name: "the phase has changed", verb: each, ask: model.Ask{IsHeld: true}, want: "calls: [get_many;get;get]"},
+		{
+			name: "the phase has changed", verb: each, ask: model.Ask{Purpose: model.ForHold},
+			want: "calls: [get_many;get;get]",
+		},
 		{name: "turned off", verb: each, environ: []string{"SETTLE_GET_MANY=off"}, want: "calls: [get;get]"},
 		{
 			name: "compare finds a difference",
@@ -156,6 +159,14 @@ func TestRecordedHealthBelongsToOneRun(t *testing.T) {
 		{name: "a later pass of the same run", run: t.TempDir(), want: "watched:1"},
 		{name: "the next manifest", want: "watched:no"},
 	})
+}
+
+func TestGetLearnsWhoReachedSSHD(t *testing.T) {
+	runRows(t, func(f *fixture) {
+		f.typeKeys = "lockout: true"
+		f.load()
+		f.note("LockOut", f.thing.ReadLockOut(f.t.Context(), []string{"22"}), nil)
+	}, []row{{name: "one source", get: "present @lockout=$SETTLE_SECOND_LOOK,$SETTLE_REACHED", want: "Now: 1,22"}})
 }
 
 func TestLockOut(t *testing.T) {

@@ -58,19 +58,19 @@ func (r *repository) compare(ctx context.Context, ask model.Ask) (s state, err e
 	if r.sensitive {
 		s.source.mode = 0o600
 	}
-	if s.source.File, err = r.ReadFile(ask.Ahead, at.source); err != nil {
+	if s.source.File, err = r.ReadFile(ask.Planned.State, at.source); err != nil {
 		return s, err
 	}
-	if s.keyring.File, err = r.ReadFile(ask.Ahead, at.keyring); err != nil {
+	if s.keyring.File, err = r.ReadFile(ask.Planned.State, at.keyring); err != nil {
 		return s, err
 	}
-	if err := r.compareKey(ask.Ahead, &s); err != nil {
+	if err := r.compareKey(ask.Planned.State, &s); err != nil {
 		return s, err
 	}
 	if s.manager == apt {
 		err = r.compareForApt(ctx, ask, &s)
 	} else if !r.absent {
-		s.source.wanted, s.namesakes = r.formatRepo(s.signedBy), r.listNamesakes(ask.Ahead)
+		s.source.wanted, s.namesakes = r.formatRepo(s.signedBy), r.listNamesakes(ask.Planned.State)
 	}
 	return s, err
 }
@@ -95,12 +95,12 @@ func (r *repository) compareKey(ahead *model.PlannedState, s *state) (err error)
 
 func (r *repository) compareForApt(ctx context.Context, ask model.Ask, s *state) (err error) {
 	if r.absent {
-		return r.comparePin(ask.Ahead, s, nil)
+		return r.comparePin(ask.Planned.State, s, nil)
 	}
 	if s.entry, err = r.resolve(); err != nil {
 		return err
 	}
-	others := r.readOtherSources(ask.Ahead)
+	others := r.readOtherSources(ask.Planned.State)
 	for _, other := range others {
 		if other.overlaps(s.entry) {
 			s.twins = append(s.twins, other)
@@ -108,7 +108,7 @@ func (r *repository) compareForApt(ctx context.Context, ask model.Ask, s *state)
 	}
 	s.source.wanted, s.signedBy = s.entry.formatDeb822(s.signedBy), cmp.Or(s.signedBy, r.option("Signed-By"))
 	r.shareKey(ctx, ask, s)
-	return r.comparePin(ask.Ahead, s, others)
+	return r.comparePin(ask.Planned.State, s, others)
 }
 
 // checkExpiry returns an error on apt hosts if every key in the keyring has expired. rpm mostly ignores expiry.

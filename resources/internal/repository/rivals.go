@@ -56,7 +56,7 @@ func (r *repository) shareKey(ctx context.Context, ask model.Ask, s *state) {
 	switch {
 	case at < 0 || r.hasOption("Signed-By") || isSameKey(s.twins[at].signedBy, s.signedBy):
 		return
-	case r.key != nil && !r.trustsAll(ask.Ahead, s.twins[at].signedBy, s.keyring.wanted):
+	case r.key != nil && !r.trustsAll(ask.Planned.State, s.twins[at].signedBy, s.keyring.wanted):
 		return
 	case r.key == nil && s.source.Text == s.source.wanted: // depending on file order, apt accepts a missing Signed-By
 		if ask.SkipGuards || r.CheckSource(ctx, s.source.Path, s.source.Text) == nil {
@@ -91,7 +91,8 @@ func (r *repository) checkSource(ctx context.Context, ask model.Ask, s state) er
 			return fmt.Errorf("%s has this repository with another Signed-By, and apt refuses all sources then: drop key to use the key of that source, or remove the other source first if it is obsolete", twin.file)
 		}
 	}
-	if ask.SkipGuards || ask.Ahead.ChangesBelow("/etc/apt") || s.source.Text == s.source.wanted && len(s.twins) == 0 {
+	isSettled := s.source.Text == s.source.wanted && len(s.twins) == 0
+	if ask.SkipGuards || ask.Planned.State.ChangesBelow("/etc/apt") || isSettled {
 		return nil
 	}
 	err := r.CheckSource(ctx, s.source.Path, s.source.wanted)

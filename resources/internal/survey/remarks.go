@@ -85,6 +85,9 @@ func (s *survey) differs(ctx context.Context, r *model.Resource) bool {
 	if r.Spec == nil || r.IsGuarded() {
 		return false
 	}
-	d, err := r.Check(ctx, model.Ask{ID: r.ID(), LastState: s.ask.Memory.LastStateOf(r), SkipGuards: true, Preview: true})
+	d, err := r.Check(ctx, model.Ask{
+		ID: r.ID(), Last: model.LastRun{State: s.ask.Memory.LastStateOf(r)},
+		CheckMode: model.CheckMode{SkipGuards: true, Preview: true},
+	})
 	return err == nil && d.Act && d.Unread == nil
 }

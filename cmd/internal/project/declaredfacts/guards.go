@@ -50,7 +50,7 @@ func (g *Guards) CachePerInstance(decode func(*model.Body) Check) func(*model.Bo
 		instance, check := b.Ref, decode(b)
 		return func(ctx context.Context, ask model.Ask) (model.Decision, error) {
 			known, _ := g.instances.Load(instance)
-			if d, ok := known.(model.Decision); ok && !ask.Preview && !ask.IsRepeated {
+			if d, ok := known.(model.Decision); ok && !ask.Preview && !ask.Progress.IsRepeated {
 				return d, nil
 			}
 			ask.ID = instance.String() // use the instance's id, whichever resource calls first

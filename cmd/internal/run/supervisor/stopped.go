@@ -107,7 +107,7 @@ func (s *Supervisor) startIfStopped(ctx context.Context, service *model.Resource
 // a restored database. It returns "" if there is none.
 func (s *Supervisor) findPendingWork(ctx context.Context, skipped []*model.Resource) string {
 	preview := func(ctx context.Context, t engine.Node) (model.Result, engine.Rest) {
-		t.Ask.IsHeld = true
+		t.Ask.Purpose = model.ForHold
 		t.Ask.NeedsReversal = true
 		return engine.Preview(ctx, t)
 	}

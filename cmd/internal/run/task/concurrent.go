@@ -99,7 +99,7 @@ func (s *Selections) PredictConcurrentPhase() map[string]bool {
 func (s *Selections) deferConcurrent(act engine.Act) engine.Act {
 	concurrent := s.PredictConcurrentPhase()
 	return func(ctx context.Context, t engine.Node) (model.Result, engine.Rest) {
-		if !concurrent[t.ID] || t.Ask.Refresh == model.Yes {
+		if !concurrent[t.ID] || t.Ask.Refresh.Due == model.Yes {
 			return act(ctx, t)
 		}
 		s.concurrent.Store(t.ID, true)

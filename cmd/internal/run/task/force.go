@@ -18,7 +18,7 @@ func (s *Selections) isForced() bool { return s.call.Force || s.call.forcesLast 
 func (s *Selections) oweForced(act engine.Act) engine.Act {
 	return func(ctx context.Context, t engine.Node) (model.Result, engine.Rest) {
 		o, rest := act(ctx, t)
-		isForced := t.Resource.IsRefreshOnly() && t.Ask.Refresh != model.Yes && s.isMember(t.ID)
+		isForced := t.Resource.IsRefreshOnly() && t.Ask.Refresh.Due != model.Yes && s.isMember(t.ID)
 		if rest == nil || !isForced {
 			return o, rest
 		}

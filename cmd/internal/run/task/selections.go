@@ -232,7 +232,7 @@ func skipIfDisabled(m *model.Manifest, name string) map[string]model.Result {
 // has changed. The commands of a named group count as named.
 func (s *Selections) skipRepeats(act engine.Act) engine.Act {
 	return func(ctx context.Context, t engine.Node) (model.Result, engine.Rest) {
-		isPlain := t.Resource.Spec.About().Unconditional && t.Ask.Refresh != model.Yes
+		isPlain := t.Resource.Spec.About().Unconditional && t.Ask.Refresh.Due != model.Yes
 		earlier := s.results[t.ID]
 		isRepeat := hasRun(&earlier) && !s.usesChangedFact(t.ID)
 		if isPlain && isRepeat && !s.isMember(t.ID) && !isInPair(s.manifest, t.Resource) {

@@ -133,7 +133,7 @@ func (r *restorer) Check(_ context.Context, ask model.Ask) (model.Decision, erro
 	name := nameObject(r.what.Object)
 	switch {
 	case r.what.Part == model.PartRefresh:
-		return model.Decision{Act: ask.Refresh != model.No, Reason: "refreshed"}, nil
+		return model.Decision{Act: ask.Refresh.Due != model.No, Reason: "refreshed"}, nil
 	case name == r.machine.keeps:
 		return model.Decision{Keep: "it holds data"}, nil
 	}

@@ -87,7 +87,10 @@ func (w *Walk) readLogin(ctx context.Context, l *prune.Leftover) model.LoginStat
 	if spec == nil || ctx.Err() != nil {
 		return model.LoginState{}
 	}
-	ask := model.Ask{ID: l.ID, Preview: w.isPlan, SkipGuards: w.opts.Engine.SkipGuards, IsAfterWalks: true}
+	ask := model.Ask{
+		ID: l.ID, Purpose: model.ForFinalState,
+		CheckMode: model.CheckMode{Preview: w.isPlan, SkipGuards: w.opts.Engine.SkipGuards},
+	}
 	ask.Owner = func(o model.Object) string { return w.Schedule.FindOwner(o, "", false) }
 	d, _ := probe(ctx, spec, ask) // only root can read the accounts, and only root can have changed them
 	return d.Login

@@ -182,7 +182,7 @@ func TestAPersonLosesAGroup(t *testing.T) {
 func TestTheRemovalOfAnAccountLearnsOfTheOtherRemovals(t *testing.T) {
 	kept := departed{id: "file#data", says: model.Decision{Keep: "it was changed"}}
 	m, _ := situation{departed: []departed{leaver, oldFile, kept, oldDaemon}, isPlan: true}.walk(t)
-	got := m.asks["remove user#ann"][0].Departure
+	got := m.asks["remove user#ann"][0].Planned.Departure
 	if want := []string{m.locate("/srv/data")}; !slices.Equal(got.Remains, want) {
 		t.Errorf("the paths that stay are %v, want %v", got.Remains, want)
 	}

@@ -193,7 +193,7 @@ func (s *secondWalk) act(ctx context.Context, t engine.Node) (model.Result, engi
 		s.noteSkipped(&t)
 		return model.Result{ID: t.ID, Status: model.Stable}, nil
 	}
-	t.Ask.IsRepeated = true
+	t.Ask.Progress.IsRepeated = true
 	o, rest := s.walk.act(ctx, t)
 	if rest != nil {
 		s.shown.Started(t.Index)
@@ -213,9 +213,9 @@ func (s *secondWalk) skipsCommand(t *engine.Node) bool {
 	case about.Check: // read-only, and must test the second traversal's changes
 		return false
 	case hasFailed(first): // an ignored failure; its pending refresh is from the first traversal
-		return len(t.Ask.RefreshedBy) == 0
+		return len(t.Ask.Refresh.By) == 0
 	}
-	return t.Ask.Refresh != model.Yes
+	return t.Ask.Refresh.Due != model.Yes
 }
 
 // noteSkipped adds a note if a skipped command requires a resource that changed again, since the command may have to follow

@@ -168,7 +168,9 @@ func TestTheRecheck(t *testing.T) {
 
 func TestTheEndOfATurn(t *testing.T) {
 	overridden := declared{id: "file#port", edit: func(r *model.Resource) {
-		r.Hooks.Review = func(context.Context, *model.PlannedState) []string { return []string{"a drop-in overrides it"} }
+		r.Hooks.Review = func(context.Context, *model.PlannedState) []string {
+			return []string{"a drop-in overrides it"}
+		}
 	}}
 	warns := declared{id: "file#conf", isDue: true, effect: model.Effect{Warnings: []string{"an attribute is lost"}}}
 	reboot := declared{id: "exec#reboot", about: model.About{Process: model.ProcessTraits{Reboots: true}}}

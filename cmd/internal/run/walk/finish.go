@@ -152,7 +152,9 @@ func (w *Walk) checkGone(ctx context.Context, item *remainingOrphan) bool {
 	if l.Spec == nil || ctx.Err() != nil {
 		return false
 	}
-	d, err := probe(ctx, l.Spec, model.Ask{ID: l.ID, SkipGuards: w.opts.Engine.SkipGuards, IsAfterWalks: true})
+	d, err := probe(ctx, l.Spec, model.Ask{
+		ID: l.ID, Purpose: model.ForFinalState, CheckMode: model.CheckMode{SkipGuards: w.opts.Engine.SkipGuards},
+	})
 	if err != nil {
 		return false
 	}

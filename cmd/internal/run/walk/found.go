@@ -95,7 +95,8 @@ func nameFound(l *prune.Leftover) string {
 // adviseRemoval returns advice on how to remove the preexisting object l. packages are the packages that contain its path.
 func (w *Walk) adviseRemoval(ctx context.Context, l *prune.Leftover, packages []model.Object) string {
 	ref, properties := w.pruning.records.DeclareAbsent(l)
-	user, _, _ := w.findUsers(ctx, model.Ask{SkipGuards: w.opts.Engine.SkipGuards}, l) // errors only affect the advice
+	// Errors only affect the advice.
+	user, _, _ := w.findUsers(ctx, model.Ask{CheckMode: model.CheckMode{SkipGuards: w.opts.Engine.SkipGuards}}, l)
 	switch {
 	case l.Stay.Why != prune.NotCreated: // something still needs the object
 		return l.Stay.Text

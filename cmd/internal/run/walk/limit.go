@@ -68,7 +68,7 @@ func (r *removal) mayAct(ctx context.Context, asking model.Ask) bool {
 	spec, ask := model.Spec(r), r.askBefore(asking)
 	if r.isAccountExpiry() { // bypass checkAccountExpiry, which calls isOverLimit
 		spec = r.typeSpec
-		ask.Departure = &model.Departure{}
+		ask.Planned.Departure = &model.Departure{}
 	}
 	d, err := probe(ctx, spec, ask)
 	return d.Act || err != nil

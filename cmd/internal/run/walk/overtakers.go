@@ -101,7 +101,7 @@ func (w *Walk) hasBecomeDue(ctx context.Context, n int) bool {
 // before the package was installed. An error counts as true, so that the second traversal reports it.
 func (w *Walk) isDueNow(ctx context.Context, n int) bool {
 	t := engine.Node{Resource: w.node(n), Index: n, Ask: w.askAfter(n, &w.Decisions[n])}
-	t.Ask.IsRepeated = true
+	t.Ask.Progress.IsRepeated = true
 	w.prepare(ctx, &t)
 	d, err := t.Resource.Check(ctx, t.Ask)
 	if _, isUnready := errors.AsType[model.UnreadyError](err); isUnready { // for example, while its server restarts
@@ -169,7 +169,10 @@ func (w *Walk) reliesOnAbsence(ctx context.Context, n int) bool {
 	if removes || w.kindOf(n) == schedule.KindPurge || isStoppedByGuard(&w.Decisions[n]) {
 		return true
 	}
-	d, err := w.probeDeclared(ctx, n, model.Ask{ID: w.node(n).ID(), Preview: true, Early: true, SkipGuards: true})
+	d, err := w.probeDeclared(ctx, n, model.Ask{
+		ID: w.node(n).ID(), CheckMode: model.CheckMode{Preview: true, SkipGuards: true},
+		Planned: model.PlannedChanges{Early: true},
+	})
 	return err == nil && d.Action == model.ActionRemove
 }
 

@@ -20,7 +20,9 @@ type checker interface {
 // probe calls a resource's Check out of order. It changes nothing, but callers may act on the result: the handover stops
 // the listed units, and a purge deletes the entries that its directory listed.
 func probe(ctx context.Context, target checker, ask model.Ask) (model.Decision, error) {
-	ask.IsAside = true
+	if !ask.Purpose.IsOutOfOrder() {
+		ask.Purpose = model.ForProbe
+	}
 	return target.Check(ctx, ask)
 }
 
@@ -42,14 +44,15 @@ func (w *Walk) probeDeclared(ctx context.Context, n int, ask model.Ask) (model.D
 
 // askAfter returns the Check input for rechecking resource n, which finished with result o.
 func (w *Walk) askAfter(n int, o *model.Result) model.Ask {
-	return model.Ask{ID: o.ID, LastState: cmp.Or(o.LastState, w.opts.Memory.LastStateOf(w.node(n)))}
+	return model.Ask{ID: o.ID, Last: model.LastRun{State: cmp.Or(o.LastState, w.opts.Memory.LastStateOf(w.node(n)))}}
 }
 
 // askBefore returns the Check input for checking removal r early. asking is the input of the node being processed.
 func (r *removal) askBefore(asking model.Ask) model.Ask {
 	return model.Ask{
-		ID: r.resource.ID(), Preview: true, NeedsReversal: r.walk.run.NeedsReversal(),
-		SkipGuards: asking.SkipGuards, Owner: asking.Owner,
+		ID: r.resource.ID(), NeedsReversal: r.walk.run.NeedsReversal(),
+		CheckMode: model.CheckMode{Preview: true, SkipGuards: asking.SkipGuards},
+		Lookups:   model.Lookups{Owner: asking.Owner},
 	}
 }
 

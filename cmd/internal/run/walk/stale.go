@@ -24,8 +24,8 @@ func (w *Walk) refuseStale(t *engine.Node) *model.Result {
 	if len(r.Upstream) == 0 || r.IsCloser() || !w.run.HasApplied.Load() {
 		return nil
 	}
-	isIdle := r.IsRefreshOnly() && t.Ask.Refresh == model.No
-	if isIdle || t.Ask.IsRepeated {
+	isIdle := r.IsRefreshOnly() && t.Ask.Refresh.Due == model.No
+	if isIdle || t.Ask.Progress.IsRepeated {
 		return nil
 	}
 	if reason := w.describeStale(r); reason != "" {

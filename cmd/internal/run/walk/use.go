@@ -133,7 +133,7 @@ func (w *Walk) addNeeds(ctx context.Context, ask model.Ask, u *uses) error {
 		case typ.Usage.NeedsAfter != nil:
 			needs, err = typ.Usage.NeedsAfter(ctx, w.describeComingFiles(ctx))
 		case typ.Usage.Needs != nil:
-			needs, err = typ.Usage.Needs(ctx, ask.Acted)
+			needs, err = typ.Usage.Needs(ctx, ask.Progress.Acted)
 		}
 		if err != nil {
 			return err

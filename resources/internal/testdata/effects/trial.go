@@ -81,7 +81,7 @@ func (x *trial) observe(value, content string) observation {
 		x.t.Fatal(err)
 	}
 	r := x.load(value, "")
-	d, err := r.Check(x.t.Context(), model.Ask{NeedsReversal: true, Preview: true})
+	d, err := r.Check(x.t.Context(), model.Ask{NeedsReversal: true, CheckMode: model.CheckMode{Preview: true}})
 	if err != nil {
 		x.t.Fatal(err)
 	}
