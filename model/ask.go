@@ -5,7 +5,9 @@ package model
 type Ask struct {
 	ID string // of the resource, for messages
 	CheckMode
-	Purpose  CheckPurpose
+	Purpose CheckPurpose
+	// Force is set for a command that settle task runs regardless of `inputs`, `creates` and `refreshonly`.
+	Force    bool
 	Progress RunProgress
 	Refresh  PendingRefresh
 	Last     LastRun
@@ -96,7 +98,7 @@ type Lookups struct {
 	// copies an object or a path below it. For a path, a resource of another type that fills a parent directory counts
 	// too. Owner returns "" if there is none.
 	Owner func(Object) string
-	// Recall returns the exit code of a guard: the cached code for key if that is still valid, or else the result of run.
+	// Recall returns the exit code of a guard: the cached code for key if that is still valid, or else run's result.
 	Recall func(key string, run func() (exit int, err error)) (exit int, err error)
 	// Batched waits for Batchable.ReadBatch, and returns its answer unless a resource has acted since.
 	Batched func() BatchAnswer

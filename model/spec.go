@@ -32,7 +32,8 @@ type About struct {
 	// work is done.
 	Unconditional bool
 	// Independent is set if Check consults Ask.Planned.State for everything that it reads, and Decision.Leaves lists
-	// everything that Run changes. A plan is then certain about the resource if all earlier changes are independent too.
+	// everything that Run changes. A plan is then certain about the resource if all earlier changes are independent
+	// too.
 	Independent bool
 	Joins       bool // Check uses Ask.Peers
 

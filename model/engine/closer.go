@@ -206,6 +206,7 @@ func (w *walk) listOwedClosers(p *pair) (closers []Node) {
 			continue
 		}
 		t := Node{Resource: &w.m.Resources[n], Index: n, ID: inner.Closer, Ask: model.Ask{ID: inner.Closer}, now: w.opts.Now}
+		t.Ask.Force = w.opts.Forces(t.Resource)
 		closers = append(closers, w.adaptCloser(inner, t))
 	}
 	return closers

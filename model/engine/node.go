@@ -20,7 +20,7 @@ func (w *walk) newNode(n int) Node {
 	if first := w.nodes[n].failedTurn; first >= 0 {
 		t.failedTurn = w.results[first].ID
 	}
-	t.Ask.ID = t.ID
+	t.Ask.ID, t.Ask.Force = t.ID, w.opts.Forces(r)
 	if !r.Removal {
 		t.Ask.Refresh.Owed = w.plan.Memory.OwedTo(r)
 	}

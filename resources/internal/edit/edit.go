@@ -280,11 +280,13 @@ func (p *piece) decideChange(ask model.Ask, f kit.File, r textedit.Result) model
 		}
 	}
 	planned := ask.Planned
-	d.Obstacles, d.Reversal = p.writer.Obstacles(planned.State, f), p.writer.Reversal(ask, f, hidden || secrecy.hasSecret)
+	d.Obstacles = p.writer.Obstacles(planned.State, f)
+	d.Reversal = p.writer.Reversal(ask, f, hidden || secrecy.hasSecret)
 	if d.Reversal != nil {
 		d.Reversal.Goal = fmt.Sprintf("%x", sha256.Sum256([]byte(p.selfDirs.MakeRelative(p.path+"\x00"+p.text+p.declared))))
 	}
-	if !f.Exists && p.editor.env.LacksDirectory(planned.State, p.path) && !planned.Early && planned.State.Doubt() == "" {
+	lacksDirectory := !f.Exists && p.editor.env.LacksDirectory(planned.State, p.path)
+	if lacksDirectory && !planned.Early && planned.State.Doubt() == "" {
 		d.Obstacles = []error{p.adviseDirectory()}
 	}
 	d.Traces = p.listTraces(f, r, p.listMarks(r, ask.Last.State))

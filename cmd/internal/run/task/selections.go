@@ -105,9 +105,6 @@ func (s *Selections) use(m *model.Manifest) {
 	if named := find(m, s.names[0]); named != nil && !s.HasNext() && s.call.IsServer(named) {
 		s.call.Server = named.ID()
 	}
-	if s.isForced() {
-		s.run.Project.Forced = s.members
-	}
 }
 
 // isMember reports whether the selection names a resource, directly or through a group.
@@ -128,6 +125,9 @@ type Pass struct {
 func (s *Selections) Configure(opts *engine.Options, pass Pass, show Display) {
 	opts.Watch = s.watch(pass.Reported, pass.Done, show)
 	opts.TagOffset, s.firstTag = pass.UsedTags, pass.UsedTags
+	if s.isForced() {
+		opts.Forced = s.members
+	}
 	for _, wrap := range slices.Backward(s.listWrappers()) {
 		opts.Act = wrap(opts.Act)
 	}
@@ -195,7 +195,6 @@ func (s *Selections) End(results []model.Result, isStopped bool) (goesOn bool) {
 
 // Finish returns one result for each selected resource, which describes all selections.
 func (s *Selections) Finish() map[string]model.Result {
-	s.run.Project.Forced = nil
 	s.keepRemovedForReport()
 	done := map[string]model.Result{}
 	for id := range s.run.Project.Manifest.ListIDs() {

@@ -86,7 +86,8 @@ func (w *Walk) planRemaining(ctx context.Context, skipGuards bool) {
 		return engine.Preview(ctx, t)
 	}
 	plan := &model.Plan{Manifest: w.Schedule.Manifest, Whole: w.whole, Memory: w.opts.Memory, Done: w.listEnded()}
-	w.pruning.predictedResults = Predict(ctx, plan, engine.Options{Act: preview, SkipGuards: skipGuards})
+	opts := engine.Options{Act: preview, SkipGuards: skipGuards, Forced: w.opts.Engine.Forced}
+	w.pruning.predictedResults = Predict(ctx, plan, opts)
 }
 
 // isPartOfPair reports whether node n is an opener, a closer, or between the two. Such a node is not rechecked, because its
