@@ -86,7 +86,10 @@ func (w *Waiting) Check(context.Context, Ask) (Decision, error) {
 		return Decision{}, w.Err
 	}
 	const awaits = "it uses a fact that is known after "
-	d := Decision{Act: true, MayChange: true, Hedged: true, Unread: w.Unread, Reason: awaits + ListPaths(w.After)}
+	d := Decision{
+		Act: true, Reason: awaits + ListPaths(w.After),
+		Prediction: Prediction{MayChange: true, Hedged: true}, Basis: Basis{Unread: w.Unread},
+	}
 	if len(w.After) > 1 && len(w.Unread) == 0 {
 		d.Brief.Reason = awaits + w.After[0]
 	}

@@ -92,7 +92,7 @@ func (r *Resource) keepRefreshOwed(skipped Decision, ask *Ask) Decision {
 	isService := slices.ContainsFunc(r.Objects.Claims, func(c Claim) bool { return c.Kind == ObjectUnit && c.IsExclusive() })
 	if isService && slices.Contains(skipped.Causes, Cause{Kind: CauseGuard, Property: "onlyif"}) {
 		skipped.Causes = append(skipped.Causes, Cause{Kind: CauseOwed})
-		skipped.Warnings = append(skipped.Warnings, skipped.Reason+": the refresh stays owed until the guard passes")
+		skipped.Warn(skipped.Reason + ": the refresh stays owed until the guard passes")
 	}
 	return skipped
 }

@@ -96,14 +96,15 @@ func NewResourceReport(r *Resource, result *Result, redact func(string) string) 
 	if about.Check {
 		report.Action = ActionCheck
 	}
-	for _, warning := range result.Warnings {
+	alerts, once := result.Alerts(), result.Once()
+	for _, warning := range result.Warnings() {
 		report.Warnings = append(report.Warnings, Problem{Pos: r.Pos, ID: result.ID, Advice: Advice{Message: warning}})
 	}
-	for _, note := range result.Notes {
-		report.Warnings = append(report.Warnings, Problem{Pos: r.Pos, ID: result.ID, Advice: Advice{Message: note}, Note: true, IsAlert: slices.Contains(result.Alerts, note)})
+	for _, note := range result.Notes() {
+		report.Warnings = append(report.Warnings, Problem{Pos: r.Pos, ID: result.ID, Advice: Advice{Message: note}, Note: true, IsAlert: slices.Contains(alerts, note)})
 	}
 	for i := range report.Warnings {
-		if w := &report.Warnings[i]; slices.Contains(result.Once, w.Message) {
+		if w := &report.Warnings[i]; slices.Contains(once, w.Message) {
 			w.OnceKey = w.Message
 		}
 	}

@@ -30,7 +30,7 @@ func TestReportRedactsSecretsInEveryText(t *testing.T) {
 		Origin: model.Origin{Values: []model.ValueUse{{Expression: secret, Value: secret}}},
 	}
 	result := model.Result{
-		ID: "exec#a", Reason: secret, Guards: []model.GuardResult{{Command: secret}}, ProcessEnd: model.ProcessEnd{Output: secret}, Diff: secret, Warnings: []string{secret},
+		ID: "exec#a", Reason: secret, Guards: []model.GuardResult{{Command: secret}}, ProcessEnd: model.ProcessEnd{Output: secret}, Diff: secret, Messages: model.NewMessages([]string{secret}, nil),
 	}
 	redact := func(text string) string { return strings.ReplaceAll(text, secret, "***") }
 	text, err := json.Marshal(model.NewResourceReport(&resource, &result, redact))

@@ -21,7 +21,7 @@ type Result struct {
 	Duration time.Duration
 	Diff     string
 	Change   Change
-	Warnings []string
+	Messages
 
 	CheckDuration time.Duration // of its Check; Duration is that of acting
 
@@ -47,7 +47,6 @@ type Result struct {
 // Findings are the parts of a result that are about objects.
 type Findings struct {
 	Causes  []Cause
-	Notes   []string      // like warnings, about something that is likely to be right
 	Leaves  []Outcome     // set by a preview, as in Decision
 	Traces  []Trace       // those of Decision, then those of Effect
 	Served  []string      // as in Effect
@@ -79,9 +78,6 @@ type ProcessEnd struct {
 // CountsAsFailed reports whether the resource has failed without ignore_failure, or was stopped although it had work. In
 // both cases, a later step must not rely on that work.
 func (o *Result) CountsAsFailed() bool { return o.Status == Failed && !o.Ignored || o.IsWorkLeft }
-
-// Warn adds a warning of this run.
-func (r *Result) Warn(message string) { r.Warnings = append(r.Warnings, message) }
 
 // Blocks reports whether the resources that depend on this one are skipped.
 func (r *Result) Blocks() bool {

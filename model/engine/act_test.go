@@ -28,17 +28,27 @@ func TestResultShowsWhatCheckAndRunReported(t *testing.T) {
 			scripted{decision: model.Decision{Act: true, Causes: []model.Cause{{Kind: model.CauseDiffers, Property: "mode", From: "0600", To: "0644"}}}},
 			shown{Reason: "mode 0600 → 0644"},
 		},
-		{"ShownDiff replaces Diff", scripted{decision: model.Decision{Act: true, Diff: "large", ShownDiff: "large, 3 MB"}}, shown{Diff: "large, 3 MB"}},
-		{"the diff of a public file has context", scripted{decision: model.Decision{Act: true, Diff: diff, Leaves: []model.Outcome{{}}}}, shown{Diff: diff}},
-		{"the diff of a private file has no context", scripted{decision: model.Decision{Act: true, Diff: diff, Leaves: []model.Outcome{{Private: true}}}}, shown{Diff: "-a\n+b\n"}},
+		{"ShownDiff replaces Diff", scripted{decision: model.Decision{
+			Act: true, Details: model.Details{Diff: "large", ShownDiff: "large, 3 MB"},
+		}}, shown{Diff: "large, 3 MB"}},
+		{"the diff of a public file has context", scripted{decision: model.Decision{
+			Act: true, Details: model.Details{Diff: diff},
+			Prediction: model.Prediction{Leaves: []model.Outcome{{}}},
+		}}, shown{Diff: diff}},
+		{"the diff of a private file has no context", scripted{decision: model.Decision{
+			Act: true, Details: model.Details{Diff: diff},
+			Prediction: model.Prediction{Leaves: []model.Outcome{{Private: true}}},
+		}}, shown{Diff: "-a\n+b\n"}},
 		{
 			"the reason and diff from Run replace the reason and diff from Check",
-			scripted{decision: model.Decision{Act: true, Reason: "due", Diff: "+a"}, effect: model.Effect{Reason: "written", Diff: "+b"}},
+			scripted{decision: model.Decision{
+				Act: true, Reason: "due", Details: model.Details{Diff: "+a"},
+			}, effect: model.Effect{Reason: "written", Diff: "+b"}},
 			shown{Reason: "written", Diff: "+b"},
 		},
 		{
 			"the warnings of Check and Run are joined",
-			scripted{decision: model.Decision{Act: true, Warnings: []string{"one"}}, effect: model.Effect{Warnings: []string{"two"}}},
+			scripted{decision: model.Decision{Act: true, Messages: model.NewMessages([]string{"one"}, nil)}, effect: model.Effect{Messages: model.NewMessages([]string{"two"}, nil)}},
 			shown{Warnings: "one; two"},
 		},
 		{
@@ -50,7 +60,7 @@ func TestResultShowsWhatCheckAndRunReported(t *testing.T) {
 		t.Run(row.name, func(t *testing.T) {
 			row.resource.name = "a"
 			o := applyScripted(t, row.resource).result("a")
-			if diff := cmp.Diff(row.want, shown{o.Reason, o.Diff, strings.Join(o.Warnings, "; ")}); diff != "" {
+			if diff := cmp.Diff(row.want, shown{o.Reason, o.Diff, strings.Join(o.Warnings(), "; ")}); diff != "" {
 				t.Error(diff)
 			}
 		})
@@ -87,7 +97,9 @@ func TestQuietChangeDoesNotRefreshSubscribers(t *testing.T) {
 	for name, isQuiet := range map[string]bool{"an ordinary change": false, "a quiet change": true} {
 		t.Run(name, func(t *testing.T) {
 			list := []scripted{
-				{name: "a", decision: model.Decision{Act: true, Quiet: isQuiet}, effect: model.Effect{Began: true, Quiet: isQuiet}},
+				{name: "a", decision: model.Decision{
+					Act: true, Details: model.Details{Quiet: isQuiet},
+				}, effect: model.Effect{Began: true, Quiet: isQuiet}},
 				{name: "b", subscribe: "a", decision: decidesToAct},
 			}
 			for _, w := range []*scriptedWalk{planScripted(t, list...), applyScripted(t, list...)} {

@@ -39,7 +39,7 @@ func (*loggedSpec) About() model.About { return model.About{} }
 
 func (s *loggedSpec) Check(context.Context, model.Ask) (model.Decision, error) {
 	s.log.calls = append(s.log.calls, "check")
-	return model.Decision{Act: !s.isDone, Reason: "compared", Diff: "+line\n"}, nil
+	return model.Decision{Act: !s.isDone, Reason: "compared", Details: model.Details{Diff: "+line\n"}}, nil
 }
 
 func (*loggedSpec) Run(context.Context, model.Stage) (model.Effect, error) {
@@ -96,7 +96,7 @@ func describeGuarded(d model.Decision, err error) string {
 		words = append(words, fmt.Sprint("unread=", len(d.Unread)))
 	}
 	if model.HasCause(d.Causes, model.CauseOwed) {
-		words = append(words, fmt.Sprint("owed=", len(d.Warnings)))
+		words = append(words, fmt.Sprint("owed=", len(d.Warnings())))
 	}
 	return strings.Join(words, " ")
 }

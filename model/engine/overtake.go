@@ -32,7 +32,7 @@ func (w *walk) postpone(n int, o *model.Result) bool {
 	}
 	isLater := func(p int) bool { return w.nodes[p].isOutside }
 	if w.opts.FailFast || slices.ContainsFunc(overtaken, isLater) {
-		o.Notes = append(o.Notes, w.explainOvertaking(n, overtaken))
+		o.Note(w.explainOvertaking(n, overtaken))
 		return false
 	}
 	w.nodes[n].setback = &setback{result: *o, overtaken: overtaken}
@@ -58,7 +58,7 @@ func (w *walk) isWorthAnotherTry(o *model.Result) bool {
 		return false
 	case o.Pending && o.Fails == model.Yes:
 		return true
-	case w.opts.WarningsFail && len(o.Warnings) > 0: // the change may be complete, and a retry would lose the warning
+	case w.opts.WarningsFail && len(o.Warnings()) > 0: // the change may be complete, and a retry would lose the warning
 		return false
 	}
 	return o.Status == model.Failed
@@ -170,7 +170,7 @@ func (w *walk) addFirstTry(n int, o model.Result) model.Result {
 	case !s.result.Began:
 		return o
 	case o.Status == model.Stable && model.HasCause(o.Causes, model.CauseGuard): // a half-finished first try may satisfy a guard
-		s.result.Notes = append(s.result.Notes, w.explainOvertaking(n, s.overtaken))
+		s.result.Note(w.explainOvertaking(n, s.overtaken))
 		return s.result
 	}
 	o = keepEarlier(o, &w.m.Resources[n], true)
@@ -179,6 +179,6 @@ func (w *walk) addFirstTry(n int, o model.Result) model.Result {
 	o.Attempts += s.result.Attempts
 	o.Duration += s.result.Duration
 	o.Measures.Add(s.result.Measures)
-	o.Notes = append(o.Notes, "it has failed and was tried again, because "+w.explainOvertaking(n, s.overtaken))
+	o.Note("it has failed and was tried again, because " + w.explainOvertaking(n, s.overtaken))
 	return o
 }

@@ -45,7 +45,7 @@ func (n *needy) Check(_ context.Context, ask model.Ask) (model.Decision, error) 
 		}
 	case "creates": // its path appears with its first try
 		isMissing := !slices.Contains(n.trail.tries, "creates!")
-		return model.Decision{Act: isMissing || ask.Last.Unfinished != "", Missing: isMissing}, nil
+		return model.Decision{Act: isMissing || ask.Last.Unfinished != "", Basis: model.Basis{Missing: isMissing}}, nil
 	case "guarded": // its guard says no after its first try
 		if slices.Contains(n.trail.tries, "guarded!") {
 			return model.Decision{Causes: []model.Cause{{Kind: model.CauseGuard, Property: "unless"}}}, nil
@@ -170,7 +170,7 @@ func TestAResourceThatHasOvertakenAPackageGetsASecondTry(t *testing.T) {
 				if finished[n] > 1 {
 					t.Errorf("%s has ended twice", o.ID)
 				}
-				notes = append(notes, o.Notes...)
+				notes = append(notes, o.Notes()...)
 			}
 			if got := strings.Join(done.tries, " "); got != row.tries {
 				t.Errorf("tries: %q, want %q", got, row.tries)

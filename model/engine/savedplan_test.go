@@ -27,13 +27,20 @@ func applySavedPlan(t *testing.T, planned, now []scripted) *scriptedWalk {
 
 // decidesSteps returns the decision of a package transaction. Each step is one package to install.
 func decidesSteps(steps ...string) model.Decision {
-	return model.Decision{Act: true, Reason: "differs", Diff: strings.Join(steps, "\n"), Shared: &model.SharedWork{Steps: steps}}
+	return model.Decision{
+		Act: true, Reason: "differs", Shared: &model.SharedWork{Steps: steps},
+		Details: model.Details{Diff: strings.Join(steps, "\n")},
+	}
 }
 
 func TestSavedPlanAllowsOnlyTheChangeThatItShowed(t *testing.T) {
 	const otherChange = "it would make another change than the plan showed: "
 	type decision = model.Decision
-	diff := func(text string) decision { return decision{Act: true, Reason: "differs", Diff: text} }
+	diff := func(text string) decision {
+		return decision{
+			Act: true, Reason: "differs", Details: model.Details{Diff: text},
+		}
+	}
 	unchanged := decision{Reason: "as declared"}
 	for _, row := range []struct {
 		name         string
@@ -46,32 +53,47 @@ func TestSavedPlanAllowsOnlyTheChangeThatItShowed(t *testing.T) {
 		{"a diff that the plan lacked is refused", diff(""), diff("+b"), model.NotReached, otherChange + "differs"},
 		{
 			"a change that the diff omits is compared too",
-			decision{Act: true, Binds: "1.0"},
-			decision{Act: true, Binds: "2.0", Reason: "differs"},
+			decision{Act: true, Details: model.Details{Binds: "1.0"}},
+			decision{Act: true, Reason: "differs", Details: model.Details{Binds: "2.0"}},
 			model.NotReached, otherChange + "differs",
 		},
-		{"details that only the report shows are not compared", diff("+a"), decision{Act: true, Diff: "+a", ShownDiff: "+a (3 MB)"}, model.Changed, ""},
-		{"the same inputs are accepted", decision{Act: true, InputSum: "1"}, decision{Act: true, InputSum: "1"}, model.Changed, ""},
+		{"details that only the report shows are not compared", diff("+a"), decision{
+			Act: true, Details: model.Details{Diff: "+a", ShownDiff: "+a (3 MB)"},
+		}, model.Changed, ""},
+		{"the same inputs are accepted", decision{Act: true, Details: model.Details{InputSum: "1"}}, decision{
+			Act: true, Details: model.Details{InputSum: "1"},
+		}, model.Changed, ""},
 		{
 			"changed inputs are refused",
-			decision{Act: true, InputSum: "1"},
-			decision{Act: true, InputSum: "2", Reason: "input a changed"},
+			decision{Act: true, Details: model.Details{InputSum: "1"}},
+			decision{Act: true, Reason: "input a changed", Details: model.Details{InputSum: "2"}},
 			model.NotReached, "its inputs changed since the plan was made: input a changed",
 		},
-		{"inputs that the plan could not read are accepted", decidesToAct, decision{Act: true, InputSum: "2"}, model.Changed, ""},
+		{"inputs that the plan could not read are accepted", decidesToAct, decision{
+			Act: true, Details: model.Details{InputSum: "2"},
+		}, model.Changed, ""},
 		{"an unchanged resource stays unchanged", unchanged, unchanged, model.Stable, ""},
 		{"new drift is refused", unchanged, diff("+a"), model.NotReached, "the plan said it is unchanged, now it would run: differs"},
-		{"new optional work is left to the next run", unchanged, decision{Act: true, Optional: true}, model.Stable, ""},
+		{"new optional work is left to the next run", unchanged, decision{
+			Act: true, Details: model.Details{Optional: true},
+		}, model.Stable, ""},
 		{"work that someone else did is refused", diff("+a"), unchanged, model.NotReached, "the plan said it would run, now it is unchanged: as declared"},
-		{"may run allows any diff", decision{Act: true, MayChange: true}, diff("+b"), model.Changed, ""},
-		{"may run allows an unchanged resource", decision{Act: true, MayChange: true}, unchanged, model.Stable, ""},
+		{"may run allows any diff", decision{
+			Act: true, Prediction: model.Prediction{MayChange: true},
+		}, diff("+b"), model.Changed, ""},
+		{"may run allows an unchanged resource", decision{
+			Act: true, Prediction: model.Prediction{MayChange: true},
+		}, unchanged, model.Stable, ""},
 		{"fewer steps than planned are accepted", decidesSteps("nginx", "libc"), decidesSteps("nginx"), model.Changed, ""},
 		{"a new step is refused by its name", decidesSteps("nginx"), decidesSteps("nginx", "perl"), model.NotReached, otherChange + "perl"},
 		{"steps that the plan could not know are accepted", decidesSteps(), decidesSteps("nginx"), model.Changed, ""},
 		{
 			"with AlwaysKnown, steps are refused if the plan had none",
 			diff("+a"),
-			decision{Act: true, Reason: "differs", Diff: "+b", Shared: &model.SharedWork{Steps: []string{"b"}, AlwaysKnown: true}},
+			decision{
+				Act: true, Reason: "differs", Shared: &model.SharedWork{Steps: []string{"b"}, AlwaysKnown: true},
+				Details: model.Details{Diff: "+b"},
+			},
 			model.NotReached, otherChange + "differs",
 		},
 	} {
@@ -95,7 +117,8 @@ func TestSavedPlanAfterEarlierResources(t *testing.T) {
 	blocked := model.Decision{Reason: "onlyif exit 1", Causes: []model.Cause{{Kind: model.CauseGuard, Property: "onlyif"}}}
 	edit := func(name, diff string, err error) scripted {
 		return scripted{name: name, resource: owningPath("/conf"), about: model.About{Independent: true}, runErr: err, decision: model.Decision{
-			Act: true, Diff: diff, Leaves: []model.Outcome{{Object: model.PathObject("/conf")}},
+			Act: true, Details: model.Details{Diff: diff},
+			Prediction: model.Prediction{Leaves: []model.Outcome{{Object: model.PathObject("/conf")}}},
 		}}
 	}
 	plannedEdit := edit("b", "+a +b", nil)
@@ -113,7 +136,9 @@ func TestSavedPlanAfterEarlierResources(t *testing.T) {
 		},
 		{
 			name: "an object that is kept does not show that the work is done", planned: []scripted{first, due},
-			now: []scripted{first, {name: "b", require: "a", decision: model.Decision{Keep: "in use", Reason: "kept"}}}, statuses: "changed not_reached",
+			now: []scripted{first, {name: "b", require: "a", decision: model.Decision{
+				Reason: "kept", Prospects: model.Prospects{Keep: "in use"},
+			}}}, statuses: "changed not_reached",
 			stop: "t#b: the plan said it would run, now it is unchanged: kept",
 		},
 		{

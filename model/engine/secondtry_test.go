@@ -20,7 +20,7 @@ func aroundAPackage(between scripted) []scripted {
 }
 
 func TestFailuresThatGetASecondTryAfterAPackage(t *testing.T) {
-	warns := model.Effect{Began: true, Warnings: []string{"doubtful"}}
+	warns := model.Effect{Began: true, Messages: model.NewMessages([]string{"doubtful"}, nil)}
 	for _, row := range []struct {
 		name     string
 		resource scripted
@@ -44,7 +44,7 @@ func TestFailuresThatGetASecondTryAfterAPackage(t *testing.T) {
 
 func TestSecondTryGetsTheStateThatTheFirstTryLeft(t *testing.T) {
 	a := scripted{
-		about: model.About{Creates: true}, decision: model.Decision{Act: true, Missing: true},
+		about: model.About{Creates: true}, decision: model.Decision{Act: true, Basis: model.Basis{Missing: true}},
 		effect: model.Effect{Began: true}, runErr: errScripted,
 	}
 	memory := model.Memory{LastStates: map[string]string{"t#a": "old"}}
@@ -66,7 +66,7 @@ func TestPlanDropsAnObstacleThatThePackageRemoves(t *testing.T) {
 		isFirst = false
 		return nil
 	}}
-	if o := planScripted(t, aroundAPackage(a)...).result("a"); o.Fails != model.No || len(o.Warnings) > 0 {
-		t.Errorf("fails %d, warnings %q; want the result of the second check", o.Fails, o.Warnings)
+	if o := planScripted(t, aroundAPackage(a)...).result("a"); o.Fails != model.No || len(o.Warnings()) > 0 {
+		t.Errorf("fails %d, warnings %q; want the result of the second check", o.Fails, o.Warnings())
 	}
 }

@@ -55,7 +55,7 @@ func reportLacks(t *Node, o *model.Result, programs []model.Object) {
 			advice = ", unless " + id + " installs it"
 		}
 		if !awaitsSoftware && findProvider(earlier, program) == "" {
-			o.Notes = append(o.Notes, "the "+program.String()+" is missing"+advice)
+			o.Note("the " + program.String() + " is missing" + advice)
 		}
 	}
 }

@@ -170,9 +170,12 @@ func TestPlanNotesAMissingProgram(t *testing.T) {
 		{"its package comes earlier", scriptedPackage("rsync"), "", ""},
 	} {
 		t.Run(row.name, func(t *testing.T) {
-			lacks := model.Decision{Act: true, Lacks: []model.Object{{Kind: model.ObjectProgram, Name: "rsync"}}}
+			lacks := model.Decision{
+				Act:        true,
+				Prediction: model.Prediction{Lacks: []model.Object{{Kind: model.ObjectProgram, Name: "rsync"}}},
+			}
 			b := planScripted(t, row.earlier, scripted{name: "b", require: row.require, decision: lacks}).result("b")
-			if got := strings.Join(b.Notes, "; "); got != row.want {
+			if got := strings.Join(b.Notes(), "; "); got != row.want {
 				t.Errorf("notes %q, want %q", got, row.want)
 			}
 		})
@@ -206,7 +209,7 @@ func TestPlanReportsWhyAChangeWouldFail(t *testing.T) {
 				d.Obstacles = []error{row.obstacle}
 			}
 			b := planScripted(t, scripted{name: "command", decision: decidesToAct}, scriptedFile("file", "/conf"), scripted{name: "b", require: row.require, decision: d}).result("b")
-			if warning, note := strings.Join(b.Warnings, "; "), strings.Join(b.Notes, "; "); b.Fails != row.fails || warning != row.warning || note != row.note {
+			if warning, note := strings.Join(b.Warnings(), "; "), strings.Join(b.Notes(), "; "); b.Fails != row.fails || warning != row.warning || note != row.note {
 				t.Errorf("fails %d, warning %q, note %q; want %d, %q, %q", b.Fails, warning, note, row.fails, row.warning, row.note)
 			}
 		})

@@ -305,8 +305,8 @@ func TestTreeOfAnUnknownArchiveIsWarnedOfOnce(t *testing.T) {
 	two := s.release("2.tar.gz", map[string]string{"x": "two"})
 	s.write("app/x", "one")
 	for _, want := range []int{1, 0} {
-		if o := s.walk(engine.Apply, two, "extract_parent: DIR/app", "creates: DIR/app/x"); len(o.Warnings) != want {
-			t.Errorf("warnings %q, want %d", o.Warnings, want)
+		if o := s.walk(engine.Apply, two, "extract_parent: DIR/app", "creates: DIR/app/x"); len(o.Warnings()) != want {
+			t.Errorf("warnings %q, want %d", o.Warnings(), want)
 		}
 	}
 }
@@ -335,8 +335,8 @@ func TestNothingIsKnownOfAnEarlierUnpacking(t *testing.T) {
 	s.facts = nil
 	const warning = "nothing is remembered of this run, so the next one unpacks again: set creates"
 	for _, act := range []engine.Act{engine.Preview, engine.Apply} { // no plan is remembered, and the apply after it may be
-		if o := s.walk(act, one, into); slices.Contains(o.Warnings, warning) != o.Began {
-			t.Errorf("%s: warnings %q", o.Status, o.Warnings)
+		if o := s.walk(act, one, into); slices.Contains(o.Warnings(), warning) != o.Began {
+			t.Errorf("%s: warnings %q", o.Status, o.Warnings())
 		}
 	}
 	s.takeRequests()
@@ -490,8 +490,8 @@ func TestOwnerWithoutTheRightFailsBeforeTheDownload(t *testing.T) {
 	options := archive.Options{Disk: functions, Download: (&fetch.Client{}).Functions()}
 	s.types = []model.Type{archive.Type(options)}
 	properties := []string{s.release("1.tar.gz", map[string]string{"x": "one"}), "path: DIR/kept.tar.gz, owner: 12"}
-	if planned := s.walk(engine.Preview, properties...); !slices.Contains(planned.Warnings, refusal) {
-		t.Errorf("the plan warns of %q", planned.Warnings)
+	if planned := s.walk(engine.Preview, properties...); !slices.Contains(planned.Warnings(), refusal) {
+		t.Errorf("the plan warns of %q", planned.Warnings())
 	}
 	o := s.walk(engine.Apply, properties...)
 	if o.Status != model.Failed || o.Reason != refusal || !o.NotPermitted || len(s.takeRequests()) > 0 {

@@ -67,7 +67,7 @@ func (v *view) action() model.Action {
 // Check compares files and checksums. It uses no network, and it reads a kept
 // archive only when the file is not the one that the last run saw.
 func (a *archive) Check(ctx context.Context, ask model.Ask) (model.Decision, error) {
-	d := model.Decision{Read: []string{a.decidingProperty()}}
+	d := model.Decision{Basis: model.Basis{Read: []string{a.decidingProperty()}}}
 	a.unfinished = ask.Last.Unfinished // Run is not told, and a half merged tree can look complete
 	a.findProof = ask.Proof
 	a.byHand = !a.checksOnRefresh && slices.ContainsFunc(ask.Refresh.Owed, func(o model.OwedRefresh) bool { return o.By == model.ByHand })
@@ -148,7 +148,7 @@ func (a *archive) noteStable(v *view, ask model.Ask, d *model.Decision) {
 	case ask.RemembersState:
 		if v.adopt {
 			now.place, now.unpacked = a.placeTag(), a.request.Checksum.String()
-			d.Warnings = append(d.Warnings, v.note+": if it is another version, remove it and apply again")
+			d.Warn(v.note + ": if it is another version, remove it and apply again")
 		}
 		if a.keeps() {
 			now.kept, now.version = v.keptSum, fileVersion(a.path, v.kept)

@@ -78,8 +78,7 @@ func (a *archive) noteNewSource(ctx context.Context, v *view, ask model.Ask, d *
 		return
 	}
 	note := "its source has new content, which is not unpacked: set checksum to that of the new file, or delete checksum"
-	d.Notes = append(d.Notes, note)
-	d.Alerts = append(d.Alerts, note)
+	d.Alert(note)
 }
 
 // hasNewContent reports whether a file resource manages the file behind a file:// URL, and that file differs from the

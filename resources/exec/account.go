@@ -112,5 +112,5 @@ func (c *command) decideWithoutAccount(ask model.Ask, err error) (model.Decision
 	} else if len(c.guards.Commands) > 0 {
 		decides = c.guards.Commands[0].Property
 	}
-	return model.Decision{Act: true, Read: []string{decides}}, nil
+	return model.Decision{Act: true, Basis: model.Basis{Read: []string{decides}}}, nil
 }

@@ -254,8 +254,8 @@ func TestCreatesDecidesByPaths(t *testing.T) {
 	}
 	r.ends = exits(0)
 	effect, err := spec.Run(t.Context(), model.Stage{})
-	if want := []string{"did not create " + dir + "/out: it will run again"}; err != nil || cmp.Diff(want, effect.Warnings) != "" {
-		t.Errorf("%v, %v", effect.Warnings, err)
+	if want := []string{"did not create " + dir + "/out: it will run again"}; err != nil || cmp.Diff(want, effect.Warnings()) != "" {
+		t.Errorf("%v, %v", effect.Warnings(), err)
 	}
 	r.ends = func(model.Command) (model.Exit, error) {
 		return model.Exit{Began: true, Code: 7}, os.WriteFile(filepath.Join(dir, "out"), nil, 0o600)
@@ -273,7 +273,7 @@ func TestCreatesDecidesByPaths(t *testing.T) {
 	if err := os.Symlink("nowhere", filepath.Join(dir, "out")); err != nil {
 		t.Fatal(err)
 	}
-	if d, err = spec.Check(t.Context(), model.Ask{}); err != nil || !d.Act || len(d.Warnings) != 0 {
+	if d, err = spec.Check(t.Context(), model.Ask{}); err != nil || !d.Act || len(d.Warnings()) != 0 {
 		t.Errorf("a dangling link: %+v, %v", d, err)
 	}
 }

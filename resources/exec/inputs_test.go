@@ -123,8 +123,8 @@ func TestPlanHashesInputsOnlyIfNoDependencyMayChangeThem(t *testing.T) {
 	w.write("a", "edited")
 	for require, isFinal := range map[string]bool{"": true, ", require: exec#first": false} {
 		o := w.walk("- exec: [first: {command: 'true'}]\n"+oneExec(`inputs: [a, "*.c"], command: "true"`+require), engine.Preview)
-		if (o.Change.InputSum != "") != isFinal || (len(o.Warnings) > 0) != isFinal {
-			t.Errorf("final: %v: sum %q, warnings %q", isFinal, o.Change.InputSum, o.Warnings)
+		if (o.Change.InputSum != "") != isFinal || (len(o.Warnings()) > 0) != isFinal {
+			t.Errorf("final: %v: sum %q, warnings %q", isFinal, o.Change.InputSum, o.Warnings())
 		}
 	}
 }

@@ -93,10 +93,10 @@ func (w *workdir) walk(yaml string, act engine.Act) model.Result {
 func (w *workdir) expect(o model.Result, want string) {
 	w.t.Helper()
 	got := o.Status.String() + ": " + o.Reason
-	for _, warning := range o.Warnings {
+	for _, warning := range o.Warnings() {
 		got += " | warning: " + warning
 	}
-	for _, note := range o.Notes {
+	for _, note := range o.Notes() {
 		got += " | note: " + note
 	}
 	if got = strings.ReplaceAll(got, w.dir, "DIR"); got != want {

@@ -75,7 +75,7 @@ func one(t *testing.T, dir, properties string, act engine.Act) model.Result {
 // shown is an outcome's status, reason and warnings, with the directory named DIR.
 func shown(o *model.Result, dir string) string {
 	text := o.Status.String() + ": " + o.Reason
-	for _, warning := range slices.Concat(o.Warnings, o.Unmet) {
+	for _, warning := range slices.Concat(o.Warnings(), o.Unmet) {
 		text += " (" + warning + ")"
 	}
 	return strings.ReplaceAll(text, dir, "DIR")
@@ -275,8 +275,8 @@ func TestPlanDoesNotWarnOfWhatAnUpstreamResourceMayCreate(t *testing.T) {
 		yaml = strings.Replace(yaml, "FIRST", strings.SplitN(upstream, ":", 2)[0]+"#first", 1)
 		// The user is named in any case: in a note where the resource upstream may create it.
 		o := walk(t, dir, yaml, engine.Preview)[1]
-		named := map[bool][]string{true: o.Notes, false: o.Warnings}[want == model.MayRun]
-		if o.Status != want || len(o.Warnings)+len(o.Notes) != 1 || len(named) != 1 || !strings.Contains(named[0], "nginx-user") {
+		named := map[bool][]string{true: o.Notes(), false: o.Warnings()}[want == model.MayRun]
+		if o.Status != want || len(o.Warnings())+len(o.Notes()) != 1 || len(named) != 1 || !strings.Contains(named[0], "nginx-user") {
 			t.Errorf("after %s: %s", upstream, shown(&o, dir))
 		}
 	}
@@ -288,7 +288,7 @@ func TestUnknownOwnerFailsBeforeAnyChange(t *testing.T) {
 		t.Fatal(err)
 	}
 	planned := one(t, dir, `owner: no-such-user, group: no-such-group`, engine.Preview)
-	if planned.Status != model.WouldRun || len(planned.Warnings) != 2 || !strings.Contains(planned.Reason, "→ no-such-user, group") {
+	if planned.Status != model.WouldRun || len(planned.Warnings()) != 2 || !strings.Contains(planned.Reason, "→ no-such-user, group") {
 		t.Errorf("plan: %s", shown(&planned, dir))
 	}
 	applied := one(t, dir, `owner: no-such-user, group: no-such-group`, engine.Apply)

@@ -53,7 +53,7 @@ func nameParents(t *testing.T, dir, yaml string, act engine.Act) string {
 	}
 	var names []string
 	for _, r := range results {
-		if r.Status == model.Failed || len(r.Warnings) > 0 {
+		if r.Status == model.Failed || len(r.Warnings()) > 0 {
 			t.Errorf("%s: %s", r.ID, shown(&r, dir))
 		}
 		for _, c := range r.Causes {
@@ -147,7 +147,7 @@ func TestNewParentsBehindSymlinkOfUser(t *testing.T) {
 			dir := prepareParents(t, fmt.Sprintf(setup, tt.target))
 			manifest := listFiles("path: home/.config/git/config, " + tt.properties)
 			plan, apply := walk(t, dir, manifest, engine.Preview)[0], walk(t, dir, manifest, engine.Apply)[0]
-			for _, got := range []string{strings.Join(plan.Notes, "\n"), apply.Reason} {
+			for _, got := range []string{strings.Join(plan.Notes(), "\n"), apply.Reason} {
 				if !strings.Contains(got, tt.fails) {
 					t.Errorf("got %q, want %q", got, tt.fails)
 				}
@@ -180,9 +180,9 @@ func TestNoteOnParentsOfRootInHome(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			dir := prepareParents(t, "ln -s . alias")
 			results := walk(t, dir, strings.ReplaceAll(user, "DIR", dir)+listFiles(tt.properties), engine.Preview)
-			got := strings.ReplaceAll(strings.Join(results[1].Notes, "\n"), dir, "DIR")
-			if !strings.Contains(got, tt.want) || (got == "") != (tt.want == "") || len(results[1].Warnings) > 0 {
-				t.Errorf("got the note %q and the warnings %q, want %q", got, results[1].Warnings, tt.want)
+			got := strings.ReplaceAll(strings.Join(results[1].Notes(), "\n"), dir, "DIR")
+			if !strings.Contains(got, tt.want) || (got == "") != (tt.want == "") || len(results[1].Warnings()) > 0 {
+				t.Errorf("got the note %q and the warnings %q, want %q", got, results[1].Warnings(), tt.want)
 			}
 		})
 	}

@@ -154,10 +154,10 @@ func (p *playground) describe(d model.Decision, err error) string {
 	if d.Act {
 		parts = append(parts, d.Reason)
 	}
-	for _, warning := range d.Warnings {
+	for _, warning := range d.Warnings() {
 		parts = append(parts, "warning: "+warning)
 	}
-	for _, note := range d.Notes {
+	for _, note := range d.Notes() {
 		parts = append(parts, "note: "+note)
 	}
 	return strings.Join(parts, " | ")

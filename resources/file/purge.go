@@ -100,17 +100,17 @@ func (p *purger) Check(ctx context.Context, ask model.Ask) (model.Decision, erro
 	}
 	s := &search{file: p.dir, ask: ask, leftTo: map[string][]string{}}
 	err = s.start()
-	d.Warnings = append(d.Warnings, s.warnings...)
+	d.Warn(s.warnings...)
 	for _, path := range s.entries {
 		if info, lookErr := os.Lstat(path); lookErr == nil {
 			p.found = append(p.found, entry{path, info.ModTime()})
 		}
 	}
 	for _, manifest := range slices.Sorted(maps.Keys(s.leftTo)) { // the other manifest may be this one under a previous name
-		d.Notes = append(d.Notes, fmt.Sprintf("purge leaves %s: declared in the last apply of %s", model.ListPaths(s.leftTo[manifest]), manifest))
+		d.Note(fmt.Sprintf("purge leaves %s: declared in the last apply of %s", model.ListPaths(s.leftTo[manifest]), manifest))
 	}
 	if s.hasEmptySource {
-		d.Notes = append(d.Notes, "purge leaves the copies, because "+p.dir.source+" is empty; --prune confirms their removal")
+		d.Note("purge leaves the copies, because " + p.dir.source + " is empty; --prune confirms their removal")
 	}
 	if errors.Is(err, fs.ErrPermission) { // a plan reports the directory as unreadable, and Run fails
 		p.unread = model.NotPermitted(err)
@@ -140,7 +140,7 @@ func (p *purge) Check(_ context.Context, ask model.Ask) (model.Decision, error) 
 		}
 	}
 	if p.entries = s.entries; len(s.entries) == 0 {
-		return model.Decision{Warnings: s.warnings}, nil
+		return model.Decision{Messages: model.NewMessages(s.warnings, nil)}, nil
 	}
 	d := s.describe()
 	if ask.NeedsReversal {
@@ -302,7 +302,7 @@ func (s *search) add(path string, isDir bool) {
 // describe returns the decision to remove the entries. The diff shows only names, because an undeclared file may contain a
 // secret that settle cannot redact.
 func (s *search) describe() model.Decision {
-	d := model.Decision{Act: true, Action: model.ActionChange, Reason: "not declared: " + model.ListPaths(s.names), Warnings: s.warnings}
+	d := model.Decision{Act: true, Action: model.ActionChange, Reason: "not declared: " + model.ListPaths(s.names), Messages: model.NewMessages(s.warnings, nil)}
 	d.Diff = fmt.Sprintf("--- %s/\n+++ %s/\n-%s\n", s.path, s.path, strings.Join(s.names, "\n-"))
 	for _, path := range s.entries {
 		d.Causes = append(d.Causes, model.Cause{Kind: model.CauseUnwanted, Object: model.PathObject(path)})

@@ -27,7 +27,7 @@ func (p *playground) checkPurge(yaml string, ask model.Ask, between func()) (mod
 		between()
 	}
 	d, err := r.Purge().Check(p.t.Context(), ask)
-	d.Warnings, d.Notes = append(first.Warnings, d.Warnings...), append(first.Notes, d.Notes...)
+	d.Messages = append(first.Messages, d.Messages...)
 	return r.Purge(), d, err
 }
 

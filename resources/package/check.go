@@ -25,7 +25,7 @@ type checking struct {
 // that the package manager would make of it.
 func (r *resource) Check(ctx context.Context, ask model.Ask) (model.Decision, error) {
 	if ask.SkipGuards {
-		return model.Decision{Unread: []string{"package"}}, nil
+		return model.Decision{Basis: model.Basis{Unread: []string{"package"}}}, nil
 	}
 	db, err := r.database()
 	if err != nil {
@@ -37,7 +37,7 @@ func (r *resource) Check(ctx context.Context, ask model.Ask) (model.Decision, er
 		return model.Decision{}, err
 	}
 	defer release()
-	c := &checking{db: db, m: db.manager, ask: ask, mem: parseMemory(ask.Last.State), d: model.Decision{Read: []string{"package"}}}
+	c := &checking{db: db, m: db.manager, ask: ask, mem: parseMemory(ask.Last.State), d: model.Decision{Basis: model.Basis{Read: []string{"package"}}}}
 	if c.r, err = r.bind(ctx, db, &c.mem, r.sourcePath()); err == nil {
 		err = c.decide(ctx)
 		c.noteRepository(ctx)
@@ -169,7 +169,7 @@ func (c *checking) decideSatisfied(ctx context.Context, v view) {
 	}
 	names, err := c.r.listAutomatic(ctx, c.db, v.table, &c.mem)
 	if err != nil && !c.m.IsLocked(err) {
-		d.Warnings = append(d.Warnings, "read the marks of packages: "+err.Error())
+		d.Warn("read the marks of packages: " + err.Error())
 	}
 	if len(names) == 0 {
 		names = c.r.listMarkedAhead()

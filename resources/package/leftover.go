@@ -50,9 +50,11 @@ func (l leftover) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 		return d, err
 	}
 	if along, ok := errors.AsType[*removalError](err); ok {
-		return model.Decision{Keep: "its removal would also remove " + model.ListPaths(along.names)}, nil
+		return model.Decision{
+			Prospects: model.Prospects{Keep: "its removal would also remove " + model.ListPaths(along.names)},
+		}, nil
 	}
-	return model.Decision{Keep: err.Error()}, nil
+	return model.Decision{Prospects: model.Prospects{Keep: err.Error()}}, nil
 }
 
 // checkPresence checks only whether the package is still installed.
@@ -74,7 +76,7 @@ func (l leftover) describeRest(ctx context.Context, m Manager, d *model.Decision
 		orphans, _ := m.ListOrphans(ctx, names[0])
 		orphans = slices.DeleteFunc(orphans, func(name string) bool { _, leaves := l.machine.leaving.Load(name); return leaves })
 		if names = append(names, orphans...); len(orphans) > 0 {
-			d.Notes = append(d.Notes, "its dependencies stay installed, with any services that they run: "+model.ListPaths(orphans)+"; apt-get autoremove removes them")
+			d.Note("its dependencies stay installed, with any services that they run: " + model.ListPaths(orphans) + "; apt-get autoremove removes them")
 		}
 	}
 	if m.ListFiles == nil {
@@ -112,7 +114,7 @@ func (l leftover) foreseeDependents(ctx context.Context, m Manager, d *model.Dec
 	switch {
 	case len(names) == 0 || m.CanInstall != nil && !slices.Contains(names, "") && m.CanInstall(ctx, names, l.targetNames()):
 	case m.CanInstall != nil && !slices.Contains(names, "") && m.CanInstall(ctx, names, nil):
-		*d = model.Decision{Keep: "a declared package depends on it"}
+		*d = model.Decision{Prospects: model.Prospects{Keep: "a declared package depends on it"}}
 	default:
 		d.MayChange = true
 	}

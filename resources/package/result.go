@@ -69,7 +69,8 @@ func (a *attempt) end(ctx context.Context, before packages.Table, exit model.Exi
 // summarize collects the output and warnings of the commands that the attempt ran.
 func (a *attempt) summarize(exit model.Exit, failure error) model.Effect {
 	effect := model.Effect{Output: strings.Join(a.output, "\n"), Truncated: exit.Truncated}
-	effect.Warnings = append(slices.Compact(a.warnings), a.m.Warnings(effect.Output)...)
+	effect.Warn(slices.Compact(a.warnings)...)
+	effect.Warn(a.m.Warnings(effect.Output)...)
 	if exit.Began && exit.Signal == "" && failure == nil {
 		effect.Exit = &exit.Code
 	}

@@ -215,7 +215,7 @@ type reinstall struct {
 func (s reinstall) Check(ctx context.Context, ask model.Ask) (model.Decision, error) {
 	now, err := s.machine.describe(ctx, s.subject, "")
 	if err != nil || !now.IsAbsent {
-		return model.Decision{Reason: "it is installed", Notes: s.noteVersion(now)}, err
+		return model.Decision{Reason: "it is installed", Messages: model.NewMessages(nil, s.noteVersion(now))}, err
 	}
 	name := s.subject.Name
 	offers, _ := s.machine.databases[s.provider].enable(s.repositories).offer(ctx, []string{name}, nil) // the Check below reports any error
@@ -225,7 +225,9 @@ func (s reinstall) Check(ctx context.Context, ask model.Ask) (model.Decision, er
 	}
 	d, err := s.resource.Check(ctx, ask)
 	if along, ok := errors.AsType[*removalError](err); ok {
-		return model.Decision{Keep: "installing it again would remove " + model.ListPaths(along.names)}, nil
+		return model.Decision{
+			Prospects: model.Prospects{Keep: "installing it again would remove " + model.ListPaths(along.names)},
+		}, nil
 	}
 	d.Traces = nil
 	return d, err
@@ -235,7 +237,7 @@ func (s reinstall) Check(ctx context.Context, ask model.Ask) (model.Decision, er
 func (s reinstall) Run(ctx context.Context, stage model.Stage) (model.Effect, error) {
 	effect, err := s.resource.Run(ctx, stage)
 	now, _ := s.machine.describe(ctx, s.subject, "") // Run made the same query, and reported any error
-	effect.Notes = append(effect.Notes, s.noteVersion(now)...)
+	effect.Note(s.noteVersion(now)...)
 	return effect, err
 }
 
@@ -262,10 +264,15 @@ func (s marking) Check(ctx context.Context, _ model.Ask) (model.Decision, error)
 	case err != nil || now == s.former || now == "" || s.former == "":
 		return model.Decision{Reason: "its " + s.subject.Part + " is as before"}, err
 	case s.subject.Part == partVersion:
-		return model.Decision{Keep: fmt.Sprintf("it went from %s to %s with another package", s.former, now)}, nil
+		return model.Decision{
+			Prospects: model.Prospects{Keep: fmt.Sprintf("it went from %s to %s with another package", s.former, now)},
+		}, nil
 	}
 	cause := model.Cause{Kind: model.CauseDiffers, Object: s.subject.Object, Property: s.subject.Part, From: now, To: s.former}
-	return model.Decision{Act: true, Action: model.ActionChange, Quiet: true, Causes: []model.Cause{cause}}, nil
+	return model.Decision{
+		Act: true, Action: model.ActionChange, Causes: []model.Cause{cause},
+		Details: model.Details{Quiet: true},
+	}, nil
 }
 
 // Run restores the package hold or the mark.

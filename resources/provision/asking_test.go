@@ -198,8 +198,8 @@ func TestNothingOfTheInputShows(t *testing.T) {
 	s.want(s.apply(ed25519), model.Deferred, "***!")
 	s.script(`cat >/dev/null; echo '{"toomanysecrets": true, "configuration": {"toomanysecrets": null, "a=toomanysecrets": ""}}'`)
 	o := s.apply(ed25519)
-	if strings.Contains(o.Reason, "toomanysecrets") || strings.Contains(o.Warnings[0], "toomanysecrets") {
-		t.Errorf("%s, %v", o.Reason, o.Warnings)
+	if strings.Contains(o.Reason, "toomanysecrets") || strings.Contains(o.Warnings()[0], "toomanysecrets") {
+		t.Errorf("%s, %v", o.Reason, o.Warnings())
 	}
 }
 
@@ -210,8 +210,8 @@ func TestALeftoverChildDoesNotSpoilTheReply(t *testing.T) {
 	o := s.apply("")
 	s.want(o, model.Changed, "server.conf written")
 	namesChild := runtime.GOOS == "linux" // the name comes from /proc
-	if len(o.Warnings) != 1 || namesChild && !strings.Contains(o.Warnings[0], "sleep (pid ") {
-		t.Errorf("warnings %v", o.Warnings)
+	if len(o.Warnings()) != 1 || namesChild && !strings.Contains(o.Warnings()[0], "sleep (pid ") {
+		t.Errorf("warnings %v", o.Warnings())
 	}
 	if err := exec.Command("kill", strings.TrimSpace(s.read("child"))).Run(); err != nil {
 		t.Error(err)

@@ -89,9 +89,9 @@ func TestExpiryOfTheCA(t *testing.T) {
 			s.enroll(row.installed)
 			s.signs(row.returned)
 			for _, o := range []*model.Result{s.walkWith(engine.Preview, s.manifest(withPKI), true), s.apply(withPKI)} {
-				s.wantOnly(o.Notes, row.note)
-				s.wantOnly(o.Warnings, row.warning)
-				s.wantOnly(o.Once, row.note+row.warning)
+				s.wantOnly(o.Notes(), row.note)
+				s.wantOnly(o.Warnings(), row.warning)
+				s.wantOnly(o.Once(), row.note+row.warning)
 				if (o.Status == model.Failed) != (row.failure != "") || !strings.Contains(o.Reason, row.failure) {
 					t.Errorf("%s: %s", o.Status, o.Reason)
 				}
@@ -123,7 +123,7 @@ func TestExpiryOfAChainWithoutTheHelper(t *testing.T) {
 			s.write("etc/ssl/certificate.pem", s.read("etc/ssl/certificate.pem")+intermediate.CACert)
 			s.write("etc/ssl/ca.pem", s.reissue(root, root, row.root).CACert)
 			s.script("exit 1")
-			s.wantOnly(s.walk(row.act, s.manifest(row.properties)).Notes, row.note)
+			s.wantOnly(s.walk(row.act, s.manifest(row.properties)).Notes(), row.note)
 		})
 	}
 }
@@ -133,8 +133,8 @@ func TestReplacingAnExpiredCAGetsNoNote(t *testing.T) {
 	s.enroll(ca)
 	s.write("etc/ssl/ca.pem", s.reissue(ca, ca, -day).CACert)
 	s.signs(newSigning(t))
-	if o := s.apply(withPKI); o.Status != model.Changed || len(o.Notes) > 0 {
-		t.Errorf("%s, with the notes %q", o.Status, o.Notes)
+	if o := s.apply(withPKI); o.Status != model.Changed || len(o.Notes()) > 0 {
+		t.Errorf("%s, with the notes %q", o.Status, o.Notes())
 	}
 }
 
@@ -167,8 +167,8 @@ func TestWhatIsBackedUpAndReportedUnderQuiet(t *testing.T) {
 				previous[file] = s.read("etc/" + file)
 			}
 			for _, o := range []*model.Result{s.walkWith(engine.Preview, s.manifest(withPKI), true), s.apply(withPKI)} {
-				s.wantOnly(o.Notes, row.alert)
-				s.wantOnly(o.Alerts, row.alert)
+				s.wantOnly(o.Notes(), row.alert)
+				s.wantOnly(o.Alerts(), row.alert)
 			}
 			backup := filepath.Join(journal.BackupDir(s.path("state"), "r"), s.path("etc"))
 			if kept, _ := filepath.Glob(backup + "/*/*"); len(kept) != len(previous) {
@@ -227,9 +227,9 @@ func TestReplyWithoutACertificate(t *testing.T) {
 			}
 			s.answers(minimal(""))
 			for _, o := range []*model.Result{s.planWithHelper(withPKI), s.apply(withPKI), s.apply(withPKI)} {
-				s.wantOnly(o.Notes, row.alert)
-				s.wantOnly(o.Alerts, row.alert)
-				s.wantOnly(o.Warnings, "")
+				s.wantOnly(o.Notes(), row.alert)
+				s.wantOnly(o.Alerts(), row.alert)
+				s.wantOnly(o.Warnings(), "")
 				if (o.Status == model.Failed) != (row.failure != "") || !strings.Contains(o.Reason, row.failure) {
 					t.Errorf("%s: %s", o.Status, o.Reason)
 				}

@@ -40,7 +40,7 @@ func (s *server) command(ctx context.Context, stage model.Stage, property string
 	cmd.Output = stage.Output
 	exit, err := stage.Record(proc.Run)(ctx, cmd)
 	effect.Began = effect.Began || exit.Began
-	effect.Warnings = append(effect.Warnings, exit.Warnings...)
+	effect.Warn(exit.Warnings...)
 	switch {
 	case err != nil:
 	case exit.Signal != "":
@@ -77,7 +77,7 @@ func (s *server) upgrade(ctx context.Context, stage model.Stage, a *answer, effe
 	if !s.upgradeOptional || ctx.Err() != nil {
 		return false, err
 	}
-	effect.Warnings = append(effect.Warnings, err.Error()+"; the upgrade is optional")
+	effect.Warn(err.Error() + "; the upgrade is optional")
 	a.verdict, err = s.judge(a, true)
 	return false, err
 }

@@ -65,8 +65,7 @@ func (s *server) checkWithoutController(d model.Decision) (model.Decision, error
 	d.Act, d.Action = false, model.NoAction
 	d.Reason = "it is configured, and only an apply over ssh calls its helper"
 	due := s.warnOfRenewals()
-	d.Warnings = append(d.Warnings, due...)
-	d.Once = append(d.Once, due...)
+	d.WarnOnce(due...)
 	return d, nil
 }
 

@@ -217,7 +217,7 @@ func (s *site) want(o *model.Result, status model.Status, reason string) {
 func (s *site) warns(o *model.Result, want ...string) {
 	s.Helper()
 	var got []string
-	for _, w := range o.Warnings {
+	for _, w := range o.Warnings() {
 		got = append(got, w)
 	}
 	if strings.Join(got, "\n") != strings.Join(want, "\n") {

@@ -88,9 +88,9 @@ func TestEmptyPolicyGetsNoFile(t *testing.T) {
 func TestNoteOnPoliciesThatAReplyLeavesInForce(t *testing.T) {
 	s := newSite(t)
 	s.write("etc/policies/foreign.policy", "by hand")
-	s.wantOnly(s.applyPolicies(`, "action_policies": {"a.policy": "A"}`).Notes, "")
+	s.wantOnly(s.applyPolicies(`, "action_policies": {"a.policy": "A"}`).Notes(), "")
 	for _, keys := range []string{"", `, "action_policies": null`} {
-		s.expectText(strings.Join(s.applyPolicies(keys).Notes, "\n"),
+		s.expectText(strings.Join(s.applyPolicies(keys).Notes(), "\n"),
 			`the reply has no action_policies, so these policies stay in force: policies/a.policy; to remove them, let the helper return "action_policies": {}`)
 	}
 }

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/settle-cm/settle/model"
@@ -48,15 +47,15 @@ func (s *server) Check(ctx context.Context, ask model.Ask) (model.Decision, erro
 // noteAuthority adds the results of checkAuthorityExpiry to a decision that Run does not follow.
 func (s *server) noteAuthority(d *model.Decision, applied *contract.Reply) {
 	notes, warnings := s.checkAuthorityExpiry(applied)
-	d.Notes, d.Warnings = append(d.Notes, notes...), append(d.Warnings, warnings...)
-	d.Once = slices.Concat(d.Once, notes, warnings)
+	d.NoteOnce(notes...)
+	d.WarnOnce(warnings...)
 }
 
 // foresee asks the helper and describes the changes of its answer. It writes no file.
 func (s *server) foresee(ctx context.Context, d model.Decision) (model.Decision, error) {
 	d.Read = append(d.Read, "the helper's answer")
 	a, err := s.ask(ctx, model.Stage{}, false)
-	d.Warnings = append(d.Warnings, s.warnings(a)...)
+	d.Warn(s.warnings(a)...)
 	if err == nil {
 		d, err = s.describeAnswer(d, a)
 	}
@@ -91,7 +90,8 @@ func (s *server) describeAnswer(d model.Decision, a *answer) (model.Decision, er
 		return d, err
 	}
 	notes, alerts := s.noteReply(a, changes, true)
-	d.Notes, d.Alerts = append(d.Notes, notes...), append(d.Alerts, alerts...)
+	d.Note(notes...)
+	d.MarkAlerts(alerts)
 	var said []string
 	for i := range changes {
 		said = append(said, s.describeChange(&changes[i])...)
@@ -143,7 +143,7 @@ func (s *server) Run(ctx context.Context, stage model.Stage) (model.Effect, erro
 		return model.Effect{Ended: model.Deferred, Reason: reasonNoController}, nil
 	}
 	a, err := s.ask(ctx, stage, true)
-	effect := model.Effect{Warnings: s.warnings(a), Measures: measure(a, err)}
+	effect := model.Effect{Messages: model.NewMessages(s.warnings(a), nil), Measures: measure(a, err)}
 	effect.Again = effect.Measures[measureRuns] > 0
 	if err == nil {
 		err = s.follow(ctx, stage, a, &effect)
@@ -156,8 +156,8 @@ func (s *server) Run(ctx context.Context, stage model.Stage) (model.Effect, erro
 		return effect, err
 	}
 	notes, warnings := s.checkAuthorityExpiry(a.applied)
-	effect.Notes, effect.Warnings = append(effect.Notes, notes...), append(effect.Warnings, warnings...)
-	effect.Once = slices.Concat(notes, warnings)
+	effect.NoteOnce(notes...)
+	effect.WarnOnce(warnings...)
 	return effect, err
 }
 
@@ -198,7 +198,8 @@ func (s *server) follow(ctx context.Context, stage model.Stage, a *answer, effec
 		return err
 	}
 	notes, alerts := s.noteReply(a, changes, false)
-	effect.Notes, effect.Alerts = append(effect.Notes, notes...), alerts
+	effect.Note(notes...)
+	effect.MarkAlerts(alerts)
 	if err := s.prepareChanges(a, changes); err != nil {
 		return err
 	}
@@ -216,7 +217,7 @@ func (s *server) follow(ctx context.Context, stage model.Stage, a *answer, effec
 		done, lost, err := s.write(&changes[i])
 		effect.Began = effect.Began || done
 		for _, attribute := range lost {
-			effect.Warnings = append(effect.Warnings, fmt.Sprintf("%s lost an attribute: %s", changes[i].path, attribute))
+			effect.Warn(fmt.Sprintf("%s lost an attribute: %s", changes[i].path, attribute))
 		}
 		if err != nil {
 			return err

@@ -27,8 +27,8 @@ func (s *site) must(err error) {
 // wantNote checks whether a note of the result contains part.
 func (s *site) wantNote(o *model.Result, part string, want bool) {
 	s.Helper()
-	if o.Status == model.Failed || strings.Contains(strings.Join(o.Notes, "\n"), part) != want {
-		s.Errorf("%s: notes %q; want a note with %q: %v", o.Reason, o.Notes, part, want)
+	if o.Status == model.Failed || strings.Contains(strings.Join(o.Notes(), "\n"), part) != want {
+		s.Errorf("%s: notes %q; want a note with %q: %v", o.Reason, o.Notes(), part, want)
 	}
 }
 

@@ -84,11 +84,10 @@ func (s *server) noteTokens(d *model.Decision) {
 	token, _ := s.read(s.jwt) // the exchange reports an unreadable file
 	expiries := s.noteExpiry(token, filepath.Base(s.jwt), "the resource then fails and renews nothing; replace the file with a new token from choria jwt prov")
 	expiries = append(expiries, s.noteSignerExpiry()...)
-	d.Notes = append(d.Notes, expiries...)
-	d.Once = append(d.Once, expiries...)
+	d.NoteOnce(expiries...)
 	hasInventory := s.inventory != nil || s.inventoryFile != "" || len(s.inventoryCommand) > 0
 	if facts := peekClaims(token).FactsFile; facts != "" && !hasInventory {
-		d.Notes = append(d.Notes, fmt.Sprintf("the provisioning token names the facts in %q, but the helper gets settle's facts; set inventory_file to that file", facts))
+		d.Note(fmt.Sprintf("the provisioning token names the facts in %q, but the helper gets settle's facts; set inventory_file to that file", facts))
 	}
 }
 

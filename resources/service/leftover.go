@@ -90,7 +90,9 @@ func (l leftover) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 			continue
 		}
 		if known, err := l.machine.query.look(ctx, m, &other.declaration, ask.Moment()); err == nil && known.ID == u.ID {
-			return model.Decision{Keep: other.ref.String() + " declares it as " + other.unit}, nil
+			return model.Decision{
+				Prospects: model.Prospects{Keep: other.ref.String() + " declares it as " + other.unit},
+			}, nil
 		}
 	}
 	return d, err

@@ -143,7 +143,7 @@ func (s *service) isRivalOf(other *service) bool {
 // declaration.
 func (s *service) Check(ctx context.Context, ask model.Ask) (model.Decision, error) {
 	if ask.SkipGuards {
-		return model.Decision{Unread: []string{"service"}}, nil
+		return model.Decision{Basis: model.Basis{Unread: []string{"service"}}}, nil
 	}
 	m, d, err := s.manager()
 	if err != nil {
@@ -169,8 +169,10 @@ func (s *service) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 		w.addPartStarts(s.listPartsToStart(ctx, m, u))
 	}
 	decision := model.Decision{
-		Act: w.isDue(), Action: w.action(), Reason: w.reason(ask, refreshed), MayChange: !w.isCertain(),
-		Diff: strings.Join(w.diff, "\n"), Warnings: w.warnings, Causes: w.causes(model.UnitObject(s.unit), u), Traces: s.traces(&w, u, m),
+		Act: w.isDue(), Action: w.action(), Reason: w.reason(ask, refreshed), Messages: model.NewMessages(w.warnings, nil),
+		Causes: w.causes(model.UnitObject(s.unit), u), Traces: s.traces(&w, u, m),
+		Prediction: model.Prediction{MayChange: !w.isCertain()},
+		Details:    model.Details{Diff: strings.Join(w.diff, "\n")},
 	}
 	if ask.NeedsReversal && (w.isDue() || err != nil) {
 		decision.Reversal = s.reversal(&w, u, in.links, err == nil)
@@ -183,7 +185,10 @@ func (s *service) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 		planned.Reversal = decision.Reversal
 		return planned, err
 	case err != nil && u.Stale: // what speaks against it may be gone once the files are loaded
-		decision = model.Decision{Act: true, MayChange: true, Reason: "its files changed since systemd loaded them; until then " + err.Error(), Reversal: decision.Reversal}
+		decision = model.Decision{
+			Act: true, Reason: "its files changed since systemd loaded them; until then " + err.Error(),
+			Reversal: decision.Reversal, Prediction: model.Prediction{MayChange: true},
+		}
 	case err != nil && ask.Planned.Early: // the unit may exist by then
 		return model.Decision{}, err
 	case err != nil:
@@ -195,7 +200,7 @@ func (s *service) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 		}
 	}
 	if !decision.Act || ask.Preview { // else Run tells what is left
-		decision.Warnings = append(decision.Warnings, s.listSocketWarnings(m, u)...)
+		decision.Warn(s.listSocketWarnings(m, u)...)
 		decision.Unmet = d.listUnmet(u)
 	}
 	if !refreshed || s.ensure != "running" { // a refreshed one acts in any state
@@ -255,12 +260,14 @@ func (s *service) Run(ctx context.Context, stage model.Stage) (model.Effect, err
 		failure = cmp.Or(failure, r.load(ctx, r.linked))
 	}
 	after, err := r.look(ctx)
-	effect := model.Effect{Began: r.changed || err != nil || after.Differs(before), Output: r.text(), Traces: r.traces, Notes: r.notes, Alerts: r.alerts}
+	effect := model.Effect{Began: r.changed || err != nil || after.Differs(before), Output: r.text(), Traces: r.traces}
+	effect.Note(r.notes...)
+	effect.MarkAlerts(r.alerts)
 	if failure == nil && err == nil {
 		failure = cmp.Or(r.verify(after), r.verifyParts(ctx, verb, s.formerParts, after))
 	}
 	s.blamePart(failure)
-	effect.Warnings = append(effect.Warnings, s.listSocketWarnings(m, after)...)
+	effect.Warn(s.listSocketWarnings(m, after)...)
 	if failure != nil {
 		return r.explainFailure(ctx, effect, after, verb, failure)
 	}

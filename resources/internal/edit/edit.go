@@ -272,7 +272,7 @@ func (p *piece) decideChange(ask model.Ask, f kit.File, r textedit.Result) model
 	if isPrivate {
 		d.ShownDiff = kit.HideReadLines(d.Diff, p.isReplacement())
 	} else {
-		d.Notes = p.noteExposure(f, r)
+		d.Note(p.noteExposure(f, r)...)
 	}
 	if !f.Exists && p.createsPrivate() {
 		for i := range d.Leaves {
@@ -300,7 +300,10 @@ func (p *piece) await() (model.Decision, error) {
 		return model.Decision{}, fmt.Errorf("%s does not exist yet; it will get the replacement", p.path)
 	}
 	file := model.PathObject(p.path)
-	d := model.Decision{Act: true, Action: model.ActionCreate, Diff: kit.Hidden, Reversal: &model.Reversal{}} // nothing to roll back: this happens only in a plan
+	d := model.Decision{
+		Act: true, Action: model.ActionCreate, Reversal: &model.Reversal{},
+		Details: model.Details{Diff: kit.Hidden},
+	} // nothing to roll back: this happens only in a plan
 	d.Causes = []model.Cause{{Kind: model.CauseMissing, Object: file, Property: p.ref.Type}}
 	if !p.containsSecret() {
 		d.Diff = "+" + strings.ReplaceAll(strings.TrimSuffix(p.text, "\n"), "\n", "\n+") + "\n"
@@ -316,14 +319,17 @@ func (p *piece) adviseDirectory() error {
 // apply fails later in Run.
 func unread(err error) (model.Decision, error) {
 	if errors.Is(err, model.ErrNotPermitted) {
-		return model.Decision{Act: true, Reason: err.Error(), Unread: []string{fmt.Sprintf("the file (%s)", err)}}, nil
+		return model.Decision{
+			Act: true, Reason: err.Error(),
+			Basis: model.Basis{Unread: []string{fmt.Sprintf("the file (%s)", err)}},
+		}, nil
 	}
 	return model.Decision{}, err
 }
 
 // describe returns the decision for an edit that changes a file. noun is line or block.
 func describe(noun string, f kit.File, r textedit.Result) model.Decision {
-	d := model.Decision{Act: true, Leaves: f.Leave(r.Text)}
+	d := model.Decision{Act: true, Prediction: model.Prediction{Leaves: f.Leave(r.Text)}}
 	cause := model.Cause{Object: model.PathObject(f.Path), Property: noun}
 	where := textedit.ListLines(r.Lines)
 	if noun != "line" {

@@ -104,7 +104,7 @@ func (r *pathReturn) isUnproven(p present) bool {
 func (r *pathReturn) Check(_ context.Context, ask model.Ask) (model.Decision, error) {
 	p, err := r.look(ask.Planned.State)
 	if err != nil || p.keep != "" {
-		return model.Decision{Keep: p.keep}, err
+		return model.Decision{Prospects: model.Prospects{Keep: p.keep}}, err
 	}
 	c := r.compare(p)
 	switch {
@@ -113,14 +113,15 @@ func (r *pathReturn) Check(_ context.Context, ask model.Ask) (model.Decision, er
 	case c.Action == model.NoAction:
 		c.Action, c.Reason = model.ActionChange, "a killed run left "+p.Remains
 	}
-	c.Act, c.Diff, c.Warnings = true, r.diff(p), r.warnOfGrants(p.State)
+	c.Act, c.Diff = true, r.diff(p)
+	c.Warn(r.warnOfGrants(p.State)...)
 	c.Reentries = r.listReentries(p.State, ask.Planned.State)
 	if r.IsMixed && p.Kind == disk.Regular {
-		c.Notes = append(c.Notes, "something else has changed it too, so its present content goes into the backup")
+		c.Note("something else has changed it too, so its present content goes into the backup")
 	}
 	c.Leaves = []model.Outcome{{Object: r.Object, Absent: r.Former.IsAbsent, Directory: r.was.Kind == disk.Directory}}
 	if _, isSettled := r.was.resolve(p.State, false); !isSettled && !r.Former.IsAbsent {
-		c.Notes = append(c.Notes, "its owner or group has lost its id; unless this undo brings that back, "+r.Name+" goes to the account of that name, or else to root")
+		c.Note("its owner or group has lost its id; unless this undo brings that back, " + r.Name + " goes to the account of that name, or else to root")
 	}
 	return c.Decision, nil
 }
@@ -276,7 +277,7 @@ func (r *pathReturn) write(want rights, have disk.State, effect *model.Effect) e
 	}
 	effect.Began = effect.Began || done
 	for _, attribute := range lost {
-		effect.Warnings = append(effect.Warnings, fmt.Sprintf("%s lost an attribute: %s", r.Name, attribute))
+		effect.Warn(fmt.Sprintf("%s lost an attribute: %s", r.Name, attribute))
 	}
 	return err
 }

@@ -50,7 +50,7 @@ func (r *resource) planDump(c *change, have state, ask model.Ask) error {
 		c.loader, note = loader, "settle first dumps its data into the backup of the run"
 	}
 	if ask.Preview {
-		c.Notes = append(c.Notes, note)
+		c.Note(note)
 	}
 	return nil
 }
@@ -74,7 +74,7 @@ func (r *resource) backUp(ctx context.Context, stage model.Stage, effect *model.
 	if !r.sensitive { // omit a redacted command: a shell would expand its asterisks
 		lead = "; to load it, run: " + r.join([]string{c.loader}) + " <"
 	}
-	effect.Notes = append(effect.Notes, "its data is in a dump of "+download.Size(size)+lead+posix.Join([]string{name}))
+	effect.Note("its data is in a dump of " + download.Size(size) + lead + posix.Join([]string{name}))
 	return nil
 }
 

@@ -179,6 +179,12 @@ func (f *fixture) flatten(name string, v reflect.Value) {
 	case error, []byte, json.RawMessage:
 		fmt.Fprintf(&f.transcript, "%s: %s\n", name, item)
 		return
+	case model.Messages:
+		f.flatten(name+".Warnings", reflect.ValueOf(item.Warnings()))
+		f.flatten(name+".Notes", reflect.ValueOf(item.Notes()))
+		f.flatten(name+".Alerts", reflect.ValueOf(item.Alerts()))
+		f.flatten(name+".Once", reflect.ValueOf(item.Once()))
+		return
 	case model.Trace:
 		fmt.Fprintf(&f.transcript, "%s: %s %s %s\n", name, traceNames[item.How], item.Name, item.Proof)
 		return

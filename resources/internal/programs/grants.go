@@ -51,13 +51,13 @@ func (r *resource) compareRevoked(ctx context.Context, ask model.Ask) (*kit.Chan
 	_, isUnready := errors.AsType[model.UnreadyError](err)
 	switch {
 	case isUnready:
-		return &kit.Change{Decision: model.Decision{Keep: err.Error()}}, nil
+		return &kit.Change{Decision: model.Decision{Prospects: model.Prospects{Keep: err.Error()}}}, nil
 	case err != nil:
 		return nil, err
 	case !have.isPresent(), r.isRespelled(have):
 		return &kit.Change{}, nil
 	case len(r.storedItems) == 0:
-		return &kit.Change{Decision: model.Decision{Keep: "they contain a secret, so settle has not recorded them"}}, nil
+		return keepFor("they contain a secret, so settle has not recorded them"), nil
 	}
 	c, err := r.findChange(have)
 	if err != nil {

@@ -180,14 +180,16 @@ func (r *resource) nameRevoked(c *kit.Change) {
 func (r *resource) noteOtherHosts(c *kit.Change) {
 	for _, key := range r.listKeys() {
 		if len(key.listHosts()) > 1 && c.Action == model.ActionCreate {
-			c.Notes = r.addNotes(c.Notes, nil, fmt.Sprintf("of the names %s, only %s gets the key: declare each name that ssh connects to", key.hosts, r.textOf("host")))
+			r.addNotes(&c.Messages, nil, fmt.Sprintf("of the names %s, only %s gets the key: declare each name that ssh connects to", key.hosts, r.textOf("host")))
 		}
 	}
 }
 
 const notRevoked = "the key is not revoked: "
 
-func keepFor(reason string) *kit.Change { return &kit.Change{Decision: model.Decision{Keep: reason}} }
+func keepFor(reason string) *kit.Change {
+	return &kit.Change{Decision: model.Decision{Prospects: model.Prospects{Keep: reason}}}
+}
 
 // judgeKeys runs the lockout checks on a change to authorized_keys, and makes the new content visible to later resources in
 // a plan.
@@ -218,7 +220,8 @@ func (r *resource) judgeKeys(ctx context.Context, ask model.Ask, c *kit.Change) 
 	default:
 		return nil, verdict.Refusal
 	}
-	c.Notes, c.Warnings = append(c.Notes, verdict.Notes...), append(c.Warnings, verdict.Warnings...)
+	c.Note(verdict.Notes...)
+	c.Warn(verdict.Warnings...)
 	c.Unmet = append(c.Unmet, verdict.Unmet...)
 	if isDue {
 		r.markKeys(c, file, verdict.EndsLogin)

@@ -16,10 +16,11 @@ func (r *resource) addReadings(c *change, have state, ask model.Ask) {
 	if !r.sensitive {
 		c.Gauges, _ = parseGauges(have[saysMetric]) // parseState validated them
 	}
-	alerts := r.addNotes(nil, nil, have[saysAlert]...)
+	var alerts model.Messages
+	r.addNotes(&alerts, nil, have[saysAlert]...)
 	wasAlerted := parseLastState(ask.Last.State).isAlerted()
 	if !wasAlerted && !ask.Preview {
-		c.Alerts = alerts
+		c.MarkAlerts(alerts.Notes()) // parseState has listed them among the notes
 	}
 	secrets := parseLastState(c.LastState)
 	if c.Action == model.NoAction && len(secrets) == 0 { // an unchanged object still has its previous secrets

@@ -192,7 +192,7 @@ func (r *resource) compareLeftover(ctx context.Context, ask model.Ask, left mode
 	}
 	have, passed, err := r.getUnshared(ctx, ask, left)
 	c.Traces, c.KnowsSpellings = passed, len(have[saysObject]) > 0
-	c.Notes = r.addNotes(nil, nil, have[saysNote]...)
+	r.addNotes(&c.Messages, nil, have[saysNote]...)
 	isGone := err == nil && !have.isPresent() && len(have[saysRefuse]) == 0
 	switch {
 	case isGone && !left.IsStep && !left.Found && len(r.spared) > 0: // ownership is transferred only by a real removal step
@@ -230,7 +230,7 @@ func (r *resource) removeUnused(c *change, ask model.Ask, left model.Leftover, h
 		c.Keep = err.Error()
 	}
 	if len(r.foreign) > 0 && r.Keys == "" {
-		c.Notes = append(c.Notes, "the parts that settle has not created stay")
+		c.Note("the parts that settle has not created stay")
 	}
 }
 

@@ -137,15 +137,16 @@ func (r *repository) renew(ctx context.Context, s *state, effect *model.Effect) 
 
 // Check compares the repository's files with the declaration. It downloads nothing.
 func (r *repository) Check(ctx context.Context, ask model.Ask) (model.Decision, error) {
-	d := model.Decision{Read: []string{"repository"}, Reason: "as declared"}
+	d := model.Decision{Reason: "as declared", Basis: model.Basis{Read: []string{"repository"}}}
 	s, err := r.compare(ctx, ask)
 	if err != nil {
 		return d, err
 	}
-	d.Warnings, d.Notes = s.listDoubts()
+	d.Messages = model.NewMessages(s.listDoubts())
 	conflict := r.checkSource(ctx, ask, s)
 	if conflict != nil && !s.source.isDue() { // the conflicting source was added later, so only warn
-		d.Warnings, conflict = append(d.Warnings, conflict.Error()), nil
+		d.Warn(conflict.Error())
+		conflict = nil
 	}
 	object := packages.Repository(r.id)
 	if !s.isDue() && !s.renews {

@@ -33,14 +33,16 @@ func (l leftover) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 		return model.Decision{}, err
 	}
 	if s.source.Exists && !slices.Contains(l.proofs, l.prove(s.manager, s.source.Text)) {
-		return model.Decision{Keep: s.source.Path + " was changed since settle wrote it"}, nil
+		return model.Decision{
+			Prospects: model.Prospects{Keep: s.source.Path + " was changed since settle wrote it"},
+		}, nil
 	}
 	for _, path := range []string{s.source.Path, s.keyring.Path} {
 		if ask.Owner == nil || path == "" {
 			continue
 		}
 		if owner := ask.Owner(model.PathObject(path)); owner != "" && (s.source.Exists || s.keyring.Exists) {
-			return model.Decision{Keep: owner + " still needs " + path}, nil
+			return model.Decision{Prospects: model.Prospects{Keep: owner + " still needs " + path}}, nil
 		}
 	}
 	d, err := l.repository.Check(ctx, ask)

@@ -126,7 +126,9 @@ func (r *listed) rewrite(list string) (text string, hasLine bool) {
 
 // Check compares apt's source files with the declared line.
 func (r *listed) Check(_ context.Context, ask model.Ask) (model.Decision, error) {
-	d, object := model.Decision{Read: []string{"repository"}, Reason: "as declared"}, packages.Repository(r.line)
+	d, object := model.Decision{
+		Reason: "as declared", Basis: model.Basis{Read: []string{"repository"}},
+	}, packages.Repository(r.line)
 	due, err := r.compare(ask.Planned.State)
 	if err != nil || len(due) == 0 {
 		if err == nil && !r.absent && ask.RemembersState {

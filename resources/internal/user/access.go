@@ -32,7 +32,7 @@ func (c *comparison) checkAccess(home string) {
 		return
 	}
 	if server.Excludes != "" { // only a note: a later resource may allow the user
-		c.Notes = append(c.Notes, fmt.Sprintf("no key opens the account while %s in sshd_config keeps %s out, unless this run changes that", server.Excludes, c.name))
+		c.Note(fmt.Sprintf("no key opens the account while %s in sshd_config keeps %s out, unless this run changes that", server.Excludes, c.name))
 	}
 	if slices.Contains(files, own) {
 		if fault := c.findFaultOfHome(home, server); fault != "" {
@@ -81,7 +81,7 @@ func (c *comparison) findFaultOfHome(home string, server sshd.Settings) string {
 	return fault
 }
 
-func (c *comparison) warn(text string) { c.Warnings = append(c.Warnings, text) }
+func (c *comparison) warn(text string) { c.Warn(text) }
 
 func (c *comparison) addUnmet(text string) { c.Unmet = append(c.Unmet, text) }
 
@@ -106,7 +106,7 @@ func (c *comparison) checkOtherKeys(file string, isInHome bool) {
 	case isInHome:
 		c.addUnmet(text)
 	default:
-		c.Notes = append(c.Notes, text)
+		c.Note(text)
 	}
 }
 
@@ -205,7 +205,7 @@ func (c *comparison) checkExpiry() {
 	if int64(c.have.PasswordEnds()) < today() {
 		c.addUnmet("the account has no password, and each login demands that it is changed" + advice)
 	} else {
-		c.Notes = append(c.Notes, "the account has no password, but is locked out when its password age runs out"+advice)
+		c.Note("the account has no password, but is locked out when its password age runs out" + advice)
 	}
 }
 

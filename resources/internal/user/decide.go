@@ -114,7 +114,7 @@ func (c *comparison) modify() error {
 		}
 		// A user must not be able to prevent the lock by tampering with the home. Lock first; writeHome then reports the
 		// error.
-		c.Warnings = append(c.Warnings, err.Error())
+		c.Warn(err.Error())
 	}
 	c.Traces = append(c.listFound(), c.given...)
 	switch {

@@ -27,7 +27,7 @@ func (c *comparison) protectCaller() error {
 	case !hasWorked:
 		return fmt.Errorf("%w, or require the resources that let the account of the next login in", refusal)
 	case c.ahead != nil:
-		c.Notes = append(c.Notes, c.name+" runs settle, so this fails unless the next login is another admin's, and works by then")
+		c.Note(c.name + " runs settle, so this fails unless the next login is another admin's, and works by then")
 	}
 	return nil
 }

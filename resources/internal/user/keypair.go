@@ -98,10 +98,10 @@ func (c *comparison) comparePair(home string) error {
 // noteUselessKey adds a note if ssh would reject an existing private key because of its mode or owner.
 func (c *comparison) noteUselessKey(name string, key disk.State) {
 	if key.Mode&0o077 != 0 {
-		c.Notes = append(c.Notes, fmt.Sprintf("ssh ignores %s while its mode is %04o: run chmod 600 on it", name, key.Mode))
+		c.Note(fmt.Sprintf("ssh ignores %s while its mode is %04o: run chmod 600 on it", name, key.Mode))
 	}
 	if c.Action != model.ActionCreate && key.UID != c.have.UID {
-		c.Notes = append(c.Notes, fmt.Sprintf("%s belongs to another user, so %s cannot use it: run chown %[2]s on it", name, c.name))
+		c.Note(fmt.Sprintf("%s belongs to another user, so %s cannot use it: run chown %[2]s on it", name, c.name))
 	}
 }
 

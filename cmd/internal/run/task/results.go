@@ -25,7 +25,9 @@ func mergeResults(earlier, latest model.Result) model.Result {
 	if earlier.Acted && latest.Acted {
 		merged.Duration += earlier.Duration
 	}
-	merged.Warnings, merged.Notes = joinDistinct(earlier.Warnings, latest.Warnings), joinDistinct(earlier.Notes, latest.Notes)
+	warnings := joinDistinct(earlier.Warnings(), latest.Warnings())
+	notes := joinDistinct(earlier.Notes(), latest.Notes())
+	merged.Messages = model.NewMessages(warnings, notes).WithFlagsOf(merged.Messages)
 	return merged
 }
 

@@ -135,7 +135,7 @@ func (r *restorer) Check(_ context.Context, ask model.Ask) (model.Decision, erro
 	case r.what.Part == model.PartRefresh:
 		return model.Decision{Act: ask.Refresh.Due != model.No, Reason: "refreshed"}, nil
 	case name == r.machine.keeps:
-		return model.Decision{Keep: "it holds data"}, nil
+		return model.Decision{Prospects: model.Prospects{Keep: "it holds data"}}, nil
 	}
 	return model.Decision{Act: r.machine.values[name] != string(r.what.Former.State)}, nil
 }
@@ -152,7 +152,7 @@ func (r *restorer) Run(context.Context, model.Stage) (model.Effect, error) {
 		m.values[name] = string(r.what.Former.State)
 	}
 	if m.notes {
-		return model.Effect{Began: true, Notes: []string{"it is not quite the same"}}, nil
+		return model.Effect{Began: true, Messages: model.NewMessages(nil, []string{"it is not quite the same"})}, nil
 	}
 	return model.Effect{Began: true}, nil
 }
@@ -294,7 +294,7 @@ func (m *machine) act(run string, changes ...change) *undo.Recorder {
 			m.values[c.forAnother] = "brought along"
 		}
 		m.must(recorder.EndStep(ctx, pending, &o, len(o.Traces)))
-		m.told = append(m.told, o.Notes...)
+		m.told = append(m.told, o.Notes()...)
 	}
 	return recorder
 }

@@ -186,12 +186,14 @@ func hideResult(it *item, o model.Result) model.Result {
 	case hasValues || !hasBuiltinMessages:
 		o.Reason = model.DescribeCauses(o.Causes)
 	}
+	warnings, notes := o.Warnings(), o.Notes()
 	if !hasBuiltinMessages {
-		o.Notes = hideAll(o.Notes)
+		notes = hideAll(notes)
 	}
 	if it.runsProgram() {
-		o.Warnings = hideAll(o.Warnings)
+		warnings = hideAll(warnings)
 	}
+	o.Messages = model.NewMessages(warnings, notes).WithFlagsOf(o.Messages)
 	o.Keep = hideKeep(it, o.Keep, hasBuiltinMessages)
 	return o
 }

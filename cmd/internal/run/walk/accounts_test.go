@@ -34,9 +34,11 @@ func TestTheAccountOfALeaverIsClosed(t *testing.T) {
 		name:     "its removal fails",
 		departed: []departed{{id: "user#ann", fails: true}}, acts: "close user#ann",
 	}, {
-		name:     "its type keeps it for its files",
-		departed: []departed{{id: "user#ann", says: model.Decision{Keep: "it owns files", Prospects: endsLogins}}},
-		acts:     "close user#ann", says: []string{"expired, because it owns files"},
+		name: "its type keeps it for its files",
+		departed: []departed{{id: "user#ann", says: model.Decision{
+			Prospects: model.Prospects{Keep: "it owns files", Closes: true},
+		}}},
+		acts: "close user#ann", says: []string{"expired, because it owns files"},
 	}, {
 		name:     "a file in its home is still declared",
 		declared: []declared{dotfile}, departed: []departed{leaver},
@@ -180,7 +182,7 @@ func TestAPersonLosesAGroup(t *testing.T) {
 }
 
 func TestTheRemovalOfAnAccountLearnsOfTheOtherRemovals(t *testing.T) {
-	kept := departed{id: "file#data", says: model.Decision{Keep: "it was changed"}}
+	kept := departed{id: "file#data", says: model.Decision{Prospects: model.Prospects{Keep: "it was changed"}}}
 	m, _ := situation{departed: []departed{leaver, oldFile, kept, oldDaemon}, isPlan: true}.walk(t)
 	got := m.asks["remove user#ann"][0].Planned.Departure
 	if want := []string{m.locate("/srv/data")}; !slices.Equal(got.Remains, want) {

@@ -172,7 +172,10 @@ func TestTheEndOfATurn(t *testing.T) {
 			return []string{"a drop-in overrides it"}
 		}
 	}}
-	warns := declared{id: "file#conf", isDue: true, effect: model.Effect{Warnings: []string{"an attribute is lost"}}}
+	warns := declared{
+		id: "file#conf", isDue: true,
+		effect: model.Effect{Messages: model.NewMessages([]string{"an attribute is lost"}, nil)},
+	}
 	reboot := declared{id: "exec#reboot", about: model.About{Process: model.ProcessTraits{Reboots: true}}}
 	check(t, []situation{{
 		name:     "a setting has no effect as the whole run leaves the machine",

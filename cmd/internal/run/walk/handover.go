@@ -69,7 +69,7 @@ func (h *handover) announce(ctx context.Context, t *engine.Node, o *model.Result
 	const why = " first, which has left the manifest and may hold a port, and starts it again if this fails"
 	for _, r := range h.walk.pruning.removals {
 		if h.predictStops(ctx, t.Ask, r) != nil {
-			o.Notes = append(o.Notes, "stops "+r.orphan.String()+why)
+			o.Note("stops " + r.orphan.String() + why)
 		}
 	}
 }
@@ -113,10 +113,10 @@ func (h *handover) finish(ctx context.Context) {
 	w := h.walk
 	var said model.Result
 	h.resume(ctx, false, &said)
-	for _, warning := range said.Warnings {
+	for _, warning := range said.Warnings() {
 		w.Notes = append(w.Notes, model.Problem{Advice: model.Advice{Message: warning}})
 	}
-	for _, note := range said.Notes {
+	for _, note := range said.Notes() {
 		w.noteRun(note, "")
 	}
 }
@@ -328,7 +328,7 @@ func (h *handover) resumeUnit(ctx context.Context, u model.Suspension, force boo
 	}
 	left := "an earlier run has left " + u.Unit + " stopped for its successor"
 	if w.isPlan {
-		report.Notes = append(report.Notes, left+"; the apply starts it again unless that has taken its place")
+		report.Note(left + "; the apply starts it again unless that has taken its place")
 		return
 	}
 	started, err := usage.Resume(ctx, u, force)
@@ -338,11 +338,11 @@ func (h *handover) resumeUnit(ctx context.Context, u model.Suspension, force boo
 	case err != nil:
 		report.Warn(u.Unit + " was stopped for its successor, and does not run again: " + err.Error())
 	case started && isOfEarlierRun:
-		report.Notes = append(report.Notes, left+", and settle has started it again")
+		report.Note(left + ", and settle has started it again")
 	case started && force:
-		report.Notes = append(report.Notes, "stopped "+u.Unit+" first, and started it again")
+		report.Note("stopped " + u.Unit + " first, and started it again")
 	case started:
-		report.Notes = append(report.Notes, u.Unit+" was stopped for a successor, and was started again because it is not removed yet")
+		report.Note(u.Unit + " was stopped for a successor, and was started again because it is not removed yet")
 	}
 	u.Ended = true
 	_ = w.opts.Engine.Journal.Append([]model.Record{u.Record()}, false) // on error, the next run just checks the unit again

@@ -29,8 +29,7 @@ func (w *Walk) mergePurges() []model.Result {
 
 // mergePurge combines the results of a directory and its purge.
 func mergePurge(dir model.Result, purge *model.Result) model.Result {
-	dir.Warnings = slices.Concat(dir.Warnings, purge.Warnings)
-	dir.Notes = slices.Concat(dir.Notes, purge.Notes)
+	dir.Messages = slices.Concat(dir.Messages, purge.Messages)
 	dir.CheckDuration += purge.CheckDuration
 	switch {
 	case dir.Blocks() || hasFailed(&dir):
@@ -45,8 +44,7 @@ func mergePurge(dir model.Result, purge *model.Result) model.Result {
 	}
 	merged := *purge
 	merged.ID = dir.ID
-	merged.Warnings = dir.Warnings
-	merged.Notes = dir.Notes
+	merged.Messages = dir.Messages.WithFlagsOf(purge.Messages)
 	merged.Unmet = dir.Unmet
 	merged.Guards = dir.Guards
 	merged.CheckDuration = dir.CheckDuration
@@ -98,10 +96,10 @@ func (w *Walk) mergeSecondResult(n int, second *model.Result) bool {
 		merged.Status = model.Changed
 	}
 	if w.guards.due[n] {
-		merged.Notes = append(merged.Notes, "a removal has changed the answer of its guard")
+		merged.Note("a removal has changed the answer of its guard")
 	}
 	if note := w.secondNotes[n]; note != "" {
-		merged.Notes = append(merged.Notes, note)
+		merged.Note(note)
 	}
 	w.Decisions[n] = merged
 	return true

@@ -188,7 +188,7 @@ func (w *Walk) markMayRunAfter(n, on int, reason string) {
 		n = r.scheduled.Dir
 		if w.Decisions[n].Status != model.Stable { // a changed directory keeps its own status and reason
 			o.Pending = false
-			o.Notes = append(o.Notes, "its purge may find entries after "+w.node(on).ID())
+			o.Note("its purge may find entries after " + w.node(on).ID())
 		}
 		o = new(mergePurge(w.Decisions[n], o))
 		o.IsAmended = true

@@ -43,9 +43,12 @@ func TestADirectoryAndItsPurgeHaveOneResult(t *testing.T) {
 		declared: []declared{purging, failing}, files: files, failFast: true,
 		acts: "exec#backup fails", says: []string{"file#conf stable"},
 	}, {
-		name:     "a plan is as unsure of the purge as of the directory",
-		declared: []declared{{id: "file#conf", purges: true, isDue: true, says: model.Decision{MayChange: true}}},
-		files:    files, isPlan: true, says: []string{"file#conf may_run"},
+		name: "a plan is as unsure of the purge as of the directory",
+		declared: []declared{{
+			id: "file#conf", purges: true, isDue: true,
+			says: model.Decision{Prediction: model.Prediction{MayChange: true}},
+		}},
+		files: files, isPlan: true, says: []string{"file#conf may_run"},
 	}, {
 		name:     "the purge spares the script of a declared command",
 		declared: []declared{purging, {id: "exec#job", edit: uses(stray)}}, files: files,
@@ -53,8 +56,10 @@ func TestADirectoryAndItsPurgeHaveOneResult(t *testing.T) {
 	}, {
 		name:     "a departed file that the purge takes is not left behind",
 		declared: []declared{purging}, files: files,
-		departed: []departed{{id: "file#conf/stray", says: model.Decision{Keep: "it was changed"}}},
-		acts:     "purge stray", omits: []string{"left", "record"},
+		departed: []departed{{
+			id: "file#conf/stray", says: model.Decision{Prospects: model.Prospects{Keep: "it was changed"}},
+		}},
+		acts: "purge stray", omits: []string{"left", "record"},
 	}})
 }
 

@@ -37,7 +37,7 @@ func (w *Walk) putBack(ctx context.Context, n int, o *model.Result) {
 		back = append(back, r.orphan.String())
 	}
 	if len(back) > 0 {
-		o.Notes = append(o.Notes, model.ListPaths(back)+" had to make room, and settle has put it back")
+		o.Note(model.ListPaths(back) + " had to make room, and settle has put it back")
 	}
 }
 
@@ -70,7 +70,7 @@ func (w *Walk) putBackNeeded(ctx context.Context, n int, o *model.Result) {
 		if o.Status == model.Changed {
 			note += "; delete that file before you deploy a commit that adds it to the checkout"
 		}
-		o.Notes = append(o.Notes, note)
+		o.Note(note)
 	}
 }
 

@@ -329,13 +329,13 @@ func describeResults(results []model.Result) (text string) {
 		if o.Attempts > 1 {
 			text += fmt.Sprintf("%s attempts: %d\n", o.ID, o.Attempts)
 		}
-		for _, note := range o.Notes {
+		for _, note := range o.Notes() {
 			text += fmt.Sprintf("%s note: %s\n", o.ID, note)
 		}
 		for _, unmet := range o.Unmet {
 			text += fmt.Sprintf("%s unmet: %s\n", o.ID, unmet)
 		}
-		for _, warning := range o.Warnings {
+		for _, warning := range o.Warnings() {
 			text += fmt.Sprintf("%s warning: %s\n", o.ID, warning)
 		}
 	}

@@ -39,7 +39,7 @@ func TestARemovalActs(t *testing.T) {
 }
 
 func TestAnObjectStays(t *testing.T) {
-	edited := model.Decision{Keep: "it was changed"}
+	edited := model.Decision{Prospects: model.Prospects{Keep: "it was changed"}}
 	script := declared{id: "exec#job", edit: uses("/srv/old")}
 	check(t, []situation{{
 		name:     "its type keeps a file that someone has edited",
@@ -105,7 +105,7 @@ func TestAnObjectStays(t *testing.T) {
 	}, {
 		name: "a kept package that a later removal takes along is not left behind",
 		departed: []departed{
-			{id: "package#app"}, {id: "package#lib", says: model.Decision{Keep: "app needs it"}, goesWith: "package#app"},
+			{id: "package#app"}, {id: "package#lib", says: model.Decision{Prospects: model.Prospects{Keep: "app needs it"}}, goesWith: "package#app"},
 		},
 		acts: "remove package#app", omits: []string{"left", "record"},
 	}})
@@ -140,7 +140,9 @@ func TestARespelledObjectStays(t *testing.T) {
 func TestARemovalWaits(t *testing.T) {
 	oldFailure := declared{id: "exec#backup", fails: true, hasSucceeded: true, hasFailed: true}
 	skippedEdit := declared{
-		id: "file#all", requires: "exec#backup", hasSucceeded: true, isDue: true, says: model.Decision{Diff: "+ moved"},
+		id: "file#all", requires: "exec#backup", hasSucceeded: true, isDue: true, says: model.Decision{
+			Details: model.Details{Diff: "+ moved"},
+		},
 	}
 	early := departed{id: "file#old", subscriber: "service#web"}
 	broken := declared{id: "file#new", checkError: errors.New("its source is missing")}
@@ -197,7 +199,7 @@ func TestARemovalWaits(t *testing.T) {
 	}, {
 		name: "that resource is only known to meet an obstacle, which it shows",
 		declared: []declared{{id: "service#web", about: independent, says: model.Decision{
-			Obstacles: []error{errors.New("its unit is masked")},
+			Prediction: model.Prediction{Obstacles: []error{errors.New("its unit is masked")}},
 		}}},
 		departed: []departed{early}, says: []string{"service#web failed: its unit is masked"},
 	}, {
@@ -314,9 +316,11 @@ func TestTheLimitOfRemovals(t *testing.T) {
 		name:     "--prune confirms more",
 		departed: []departed{oldFile, other}, max: new(1), isConfirmed: true, acts: "remove file#other; remove file#old",
 	}, {
-		name:     "an object that is gone or kept does not count",
-		departed: []departed{oldFile, isGoneFile, {id: "file#edited", says: model.Decision{Keep: "it was changed"}}},
-		max:      new(1), acts: "remove file#old",
+		name: "an object that is gone or kept does not count",
+		departed: []departed{oldFile, isGoneFile, {
+			id: "file#edited", says: model.Decision{Prospects: model.Prospects{Keep: "it was changed"}},
+		}},
+		max: new(1), acts: "remove file#old",
 	}, {
 		name:     "a parent directory that settle has made does not count",
 		departed: []departed{{id: "file#dir", edit: part(model.PartParent)}, {id: "file#dir/old"}},
