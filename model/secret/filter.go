@@ -45,8 +45,9 @@ func (f *filter) write(p []byte, end bool) []byte {
 // scan finds the values in text from an offset on, and returns the offset at which it has
 // stopped. That is the end of the text, or the start of an incomplete escape sequence.
 func (f *filter) scan(text []byte, from int, end bool) int {
+	roots := &f.redactor.tables[0]
 	for i := from; i < len(text); i++ {
-		if f.at == 0 && f.redactor.roots[text[i]] == 0 {
+		if f.at == 0 && roots[text[i]] == 0 {
 			continue
 		}
 		next := f.redactor.next(f.at, text[i])

@@ -24,7 +24,9 @@ const replacement = "***"
 // Redactor replaces a set of values. The nil Redactor changes nothing.
 type Redactor struct {
 	nodes []node
-	roots [256]int32 // the first step of every value, 0 for none
+	// tables has the children of the first states by byte, 0 for none. These are the start and the states of one byte,
+	// which most of a text passes through. With many values, their lists of children are too long to search.
+	tables [][256]int32
 }
 
 // node is a state: the longest beginning of a value that the input ends with.
@@ -143,7 +145,7 @@ func build(texts []string) *Redactor {
 	for i, text := range texts {
 		cursors[i].rest, size = text, size+len(text)
 	}
-	m := &Redactor{nodes: make([]node, 1, size)}
+	m := &Redactor{nodes: make([]node, 1, size), tables: make([][256]int32, 1)}
 	for len(cursors) > 0 {
 		longer := cursors[:0]
 		for _, c := range cursors {
@@ -165,8 +167,11 @@ func (m *Redactor) add(at int32, c byte) int32 {
 	}
 	next, parent := int32(len(m.nodes)), m.nodes[at]
 	n := node{char: c, depth: parent.depth + 1, sibling: parent.child}
+	if int(at) < len(m.tables) {
+		m.tables[at][c] = next
+	}
 	if at == 0 {
-		m.roots[c] = next
+		m.tables = append(m.tables, [256]int32{}) // build adds these states first, so the index is next
 	} else {
 		n.fail = m.next(parent.fail, c)
 	}
@@ -178,8 +183,8 @@ func (m *Redactor) add(at int32, c byte) int32 {
 
 // step returns the state one byte further down the tree, 0 without one.
 func (m *Redactor) step(at int32, c byte) int32 {
-	if at == 0 {
-		return m.roots[c]
+	if int(at) < len(m.tables) {
+		return m.tables[at][c]
 	}
 	n := m.nodes[at].child
 	for n != 0 && m.nodes[n].char != c {

@@ -1,6 +1,8 @@
 package secret
 
 import (
+	"crypto/sha256"
+	"encoding/base64"
 	"fmt"
 	"slices"
 	"strconv"
@@ -260,5 +262,27 @@ func TestRedactPaths(t *testing.T) {
 		if got := m.RedactPaths(text); got != text {
 			t.Errorf("%q gives %q", text, got)
 		}
+	}
+}
+
+func BenchmarkStreamWithRandomTokens(b *testing.B) {
+	var text []byte
+	for len(text) < 1<<20 {
+		text = fmt.Appendf(text, "compiling src/module%d.c as %x\n", len(text), sha256.Sum224(text[len(text)*999/1000:]))
+	}
+	for _, count := range []int{20, 2000} {
+		b.Run(fmt.Sprint(count), func(b *testing.B) {
+			values := make([]string, count)
+			for i := range values {
+				sum := sha256.Sum256(fmt.Append(nil, i))
+				values[i] = base64.RawURLEncoding.EncodeToString(sum[:24])
+			}
+			m, _ := New(values)
+			write := m.Stream()
+			b.SetBytes(int64(len(text)))
+			for b.Loop() {
+				write(text, false)
+			}
+		})
 	}
 }
