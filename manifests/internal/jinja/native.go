@@ -92,8 +92,11 @@ func (r *run) callFunction(f py.Value, a py.Args) py.Value {
 	if u := a.FindUndefined(f); u != nil && !takesUndefined(f) && r.Rules.ChooseNative() {
 		return u
 	}
-	if method, ok := f.(*py.Func); ok && r.copies && py.Changes(py.Str(method.Name)) {
-		r.checkChange(method, a)
+	if method, ok := f.(*py.Func); ok && py.Changes(py.Str(method.Name)) {
+		r.Rules.Mutations++
+		if r.copies {
+			r.checkChange(method, a)
+		}
 	}
 	return r.adopt(py.Call(f, r.adoptArgs(a)))
 }

@@ -13,6 +13,8 @@ type Rules struct {
 	MayDiffer bool          // the current rendering has called ChooseNative
 	Spare     budget.Budget // separate work limit for comparisons, so they cannot exhaust the manifest's
 
+	Mutations int // counts the calls of methods that change a list or a map
+
 	offered, native Value
 }
 
