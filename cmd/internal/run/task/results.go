@@ -16,7 +16,10 @@ func mergeResults(earlier, latest model.Result) model.Result {
 		return latest
 	case earlier.Status.IsDue() && latest.Status.IsDue():
 		merged = earlier
-		merged.Reason += "; then " + strings.ReplaceAll(latest.Status.String(), "_", " ") + " again: " + latest.Reason
+		again := "; then " + strings.ReplaceAll(latest.Status.String(), "_", " ") + " again: "
+		if !strings.Contains(merged.Reason, again) { // many steps may share one dependency
+			merged.Reason += again + latest.Reason
+		}
 	case hasRun(&earlier) && !latest.Acted && latest.Status != model.Failed, latest.Status == model.NotReached:
 		merged = earlier
 	case earlier.Status == model.Changed && latest.Status == model.Stable:
