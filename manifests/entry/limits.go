@@ -31,6 +31,10 @@ const (
 	// MaxLinks is how many references to other resources there may be, written out or
 	// behind aliases: twice those of a thousand publishers with a thousand subscribers.
 	MaxLinks = 2_000_000
+	// MaxSteps is how many commands a group with `steps` may name, directly or through other groups. Repeats count.
+	MaxSteps = 50_000
+	// MaxStepDepth is how deep groups with `steps` may name each other.
+	MaxStepDepth = 100
 	// MaxLine is how many bytes of a line are searched for a place. People do not
 	// write longer lines, and searching generated ones takes too long.
 	MaxLine = 2000
@@ -43,6 +47,12 @@ const (
 	MaxGuesses = 200_000
 	// MaxPath is the length of a path, in bytes, that operating systems accept.
 	MaxPath = 4096
+)
+
+// TooManyLinks and ReduceLinks are the message and the suggestion about more than MaxLinks references.
+const (
+	TooManyLinks = "more than 2,000,000 references between resources"
+	ReduceLinks  = "split it into several manifests, or let the resources subscribe to one that stands for many"
 )
 
 // TooLarge is the message about a manifest above MaxSize.

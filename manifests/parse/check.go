@@ -133,7 +133,7 @@ func isReferences(n *yaml.Node) bool {
 // has many.
 func (c *checker) countLinks(n *yaml.Node, links int) {
 	if c.Links += links; c.Links > entry.MaxLinks {
-		c.refuse(n, c.file.exceed("more than 2,000,000 references between resources"), "split it into several manifests, or let the resources subscribe to one that stands for many")
+		c.refuse(n, c.file.exceed(entry.TooManyLinks), entry.ReduceLinks)
 	}
 }
 

@@ -41,10 +41,11 @@ var decodeMask = strings.NewReplacer("%0D", "\r", "%0A", "\n", "%25", "%").Repla
 
 // CollectMasks returns the redactor for the output of an `exec` command. The redactor adds the value of each ::add-mask::
 // line to s, and then redacts both the declared secrets and the values in s. declared may be nil.
+// Once s has refused a mask, every such redactor drops the rest of its output, which may contain the value.
 func (s *Set) CollectMasks(declared model.Redactor) model.Redactor {
 	return func() func([]byte, bool) []byte {
 		lines := lineBuffer{holdsAzure: s.ReadsAzure}
-		redactMasks := s.Stream()
+		redactMasks, drop := s.Stream(), dropOutput()
 		redactDeclared := func(chunk []byte, _ bool) []byte { return chunk }
 		if declared != nil {
 			redactDeclared = declared()
@@ -56,11 +57,17 @@ func (s *Set) CollectMasks(declared model.Redactor) model.Redactor {
 				values = append(values, FindAzureSecrets(complete)...)
 			}
 			for _, value := range values {
+				if !s.admitMask(value) {
+					break
+				}
 				// Declared secrets are replaced first. So if the value is user:SECRET@host, the set also needs user:***@host.
 				if rest := declared.Redact(value); rest != value {
 					s.insert([]string{rest})
 				}
 				s.Add(value)
+			}
+			if s.CountRefusedMasks() > 0 {
+				return drop(text)
 			}
 			return redactMasks(redactDeclared(text, end), end)
 		}

@@ -28,9 +28,11 @@ type Set struct {
 	// disables Azure's logging commands, because Azure would otherwise get *** as the secret.
 	ReadsAzure bool
 
-	hasValues atomic.Bool // lets each line of output skip the lock while the set is empty
+	hasValues atomic.Bool  // lets each line of output skip the lock while the set is empty
+	refusals  atomic.Int64 // see CountRefusedMasks
 
 	mu        sync.Mutex
+	masks     maskUsage
 	values    map[string]bool
 	fragments fragments
 	pending   []string // the values that are in no batch yet
