@@ -21,7 +21,7 @@ type Ask struct {
 type CheckMode struct {
 	Preview        bool // the run is a plan, so Check may take extra time to predict what Run would find
 	SkipGuards     bool // Check must start no process, so guards do not run
-	AskHelpers     bool // Check may also start programs that predict the changes
+	AskHelpers     bool // --ask-helpers: Check may also start programs that predict the changes
 	RemembersState bool // a later run will read the LastState that this run stores
 }
 
@@ -31,7 +31,8 @@ type CheckPurpose int8
 const (
 	// ForDecision is the usual call, in dependency order. Its result decides whether the resource acts.
 	ForDecision CheckPurpose = iota
-	// ForProbe is a call before or after the resource is processed, for a decision about something else.
+	// ForProbe is a call outside the dependency order, such as an opener's check whether a step has work. The resource
+	// does not act on the result.
 	ForProbe
 	// ForRecheck verifies a resource after the last change of an apply. Nothing acts on the result.
 	ForRecheck

@@ -52,17 +52,19 @@ type Prediction struct {
 	Foreseen bool
 }
 
-// SharedWork describes a change that overlaps with those of other resources, as two
-// transactions that install the same dependency. The first resource to act does the common part.
+// SharedWork describes a change that overlaps with the changes of other resources, such as two package transactions
+// that install the same dependency. The first resource that acts does the common part.
 type SharedWork struct {
 	Steps []string // the parts of the change; a saved plan allows every step that it showed for any resource
-	// Ids of resources that are due, and whose work this one may do: their subscribers are owed a refresh.
+	// For lists the ids of other resources with pending changes that this resource may make too. Their subscribers
+	// are then owed a refresh.
 	For []string
-	// Traces are the Decision.Traces of these resources, by id.
+	// Traces has the Decision.Traces of the resources in For, by id.
 	Traces map[string][]Trace
-	// Removes has the objects that the steps take away, such as a package that the new one replaces.
+	// Removes lists the objects that the steps remove, such as a package that a new package replaces.
 	Removes []Object
-	// AlwaysKnown is set when a plan never lacks the steps. A saved plan without any has then shown another change.
+	// AlwaysKnown is set if a plan can always list the steps. If a saved plan has no steps, it then showed a different
+	// change.
 	AlwaysKnown bool
 }
 

@@ -91,7 +91,8 @@ func (r *Resource) SkipsUndo() bool { return r.Exec != nil && r.Exec.SkipsUndo }
 // RunsAgain reports whether r is an `exec` with `undo: again`.
 func (r *Resource) RunsAgain() bool { return r.Exec != nil && r.Exec.RunsAgain }
 
-// HasDecodedUndoCommand is like HasUndoCommand, but ignores what only the Waiting placeholder knows.
+// HasDecodedUndoCommand reports whether Exec.HasUndoCommand is set. Unlike HasUndoCommand, it ignores
+// Waiting.HasUndoCommand, so it is false if an unread fact decides whether the command exists.
 func (r *Resource) HasDecodedUndoCommand() bool { return r.Exec != nil && r.Exec.HasUndoCommand }
 
 // Steps returns the items of `steps`, or nil without that property.

@@ -55,12 +55,12 @@ func (b *Body) WatchesFactFiles() bool { return !b.Has("require") && !b.FromPlay
 // in the graph until the manifest is reloaded with the fact's value.
 type Waiting struct {
 	Facts   []string // ids of the unread facts, including those that they depend on
-	Inputs  []string // the part of InputFiles.Inputs that is already known
-	Sources []string // the part of InputFiles.Sources that is already known
+	Inputs  []string // the part of SpecFiles.Inputs that is already known
+	Sources []string // the part of SpecFiles.Sources that is already known
 	Path    string   // the path that the resource manages, or "" if unknown
 	Decides bool     // the facts determine whether the resource exists at all
 
-	ProjectFiles map[string]string // as in About
+	ProjectFiles map[string]string // as in SpecFiles
 	Surroundings Surroundings      // the part of Display.Surroundings that is already known
 
 	HasUndoCommand bool // it is an `exec` whose `undo` is a command
@@ -74,7 +74,7 @@ type Waiting struct {
 // About returns the inputs and sources that are already known.
 func (w *Waiting) About() About {
 	return About{
-		Files: InputFiles{Inputs: w.Inputs, Sources: w.Sources, ProjectFiles: w.ProjectFiles},
+		Files: SpecFiles{Inputs: w.Inputs, Sources: w.Sources, ProjectFiles: w.ProjectFiles},
 		Shown: Display{Surroundings: w.Surroundings},
 	}
 }

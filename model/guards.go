@@ -89,7 +89,9 @@ func (r *Resource) keepRefreshOwed(skipped Decision, ask *Ask) Decision {
 	if ask.Refresh.Due != Yes || ask.Planned.Early {
 		return skipped
 	}
-	isService := slices.ContainsFunc(r.Objects.Claims, func(c Claim) bool { return c.Kind == ObjectUnit && c.IsExclusive() })
+	isService := slices.ContainsFunc(r.Objects.Claims, func(c Claim) bool {
+		return c.Kind == ObjectUnit && c.IsExclusive()
+	})
 	if isService && slices.Contains(skipped.Causes, Cause{Kind: CauseGuard, Property: "onlyif"}) {
 		skipped.Causes = append(skipped.Causes, Cause{Kind: CauseOwed})
 		skipped.Warn(skipped.Reason + ": the refresh stays owed until the guard passes")

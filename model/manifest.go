@@ -1,53 +1,52 @@
 package model
 
-// Manifest is a valid manifest. Package manifests returns one only when it has no
-// problems.
+// Manifest is a loaded and validated manifest. Package manifests returns a Manifest only if it found no errors.
 type Manifest struct {
 	Path           string // as the user gave it; "-" is standard input
-	Dir            string // absolute; the base of relative paths
-	Name           string // the name key, "" when not given
-	FormerName     string // the key renamed_from, "" when not given
-	Identity       string // of the journal: Name, else the absolute path, "" for a nameless "-"
-	Hash           string // of the files' bytes and of all inserted values, for saved plans
+	Dir            string // the absolute directory against which relative paths are resolved
+	Name           string // the key `name`, or ""
+	FormerName     string // the key `renamed_from`, or ""
+	Identity       string // selects the journal: Name if set, else the absolute path; "" for "-" without a name
+	Hash           string // digest of the files and of all inserted values; a saved plan is bound to it
 	Description    string
-	Parallel       int // at least 1
+	Parallel       int // how many resources may run at once; at least 1
 	FailFast       bool
-	KeepsGoing     bool // commands start after a failure too: the manifest has `fail_fast: false`, or CCM's format
+	KeepsGoing     bool // commands still start after a failure; set by `fail_fast: false` and by CCM's format
 	CleanEnv       bool
-	Prune          bool   // remove the objects that have left the manifest
-	OnMissingState string // "", ignore, refresh or fail
+	Prune          bool   // remove the objects that the manifest no longer declares
+	OnMissingState string // "", "ignore", "refresh" or "fail"
 	Secrets        []string
-	SecretValues   []string // the values of these names in the environment of resources
-	PreMessage     string   // a ccm manifest's log lines
+	SecretValues   []string // the values that the names in Secrets have in the resources' environment
+	PreMessage     string   // PreMessage and PostMessage are the log lines of a manifest in CCM's format
 	PostMessage    string
-	Resources      []Resource // in the order of the file; an index into it is a resource's identity in a run
-	Order          []int      // indexes, upstream first; the file's order breaks ties
+	Resources      []Resource // in file order; a run identifies a resource by its index here
+	Order          []int      // indexes into Resources, dependencies first; file order breaks ties
 
-	// Settings are the values from outside that decide which objects the manifest has, by name:
-	// env.NAME with its value, and var.NAME, which is "" unless the run gives it a value.
+	// Settings are the external values that determine which objects the manifest declares. The key env.NAME has the
+	// environment variable's value. The key var.NAME has the value that the run gives the variable, or "".
 	Settings map[string]string
-	// Refreshed has the ids of the resources that the refresh of an instance reaches, by the id of the instance.
+	// Refreshed maps an instance's id to the ids of the resources that are refreshed when the instance is refreshed.
 	Refreshed map[string][]string
-	// Library has a sum of the files of each shipped type that the manifest uses, by name. Hash covers them too.
+	// Library maps the name of each shipped type in use to the digest of its files. Hash covers these files too.
 	Library map[string]string
 
-	Instances []Instance // of the types in the project's folders
+	Instances []Instance // the uses of the types that the project's folders define
 
 	DeclaresEdition bool // the main file has `edition: 3`
 
-	MaxRemovals *int // the key max under prune; nil without
+	MaxRemovals *int // the key `max` under `prune`, or nil
 
-	Undo   UndoMode // the key undo, else UndoAuto
-	Checks []Check  // of the manifest and of its instances, without those whose when is false
-	Again  int      // the key again; a higher number retries the held changes
-	Access *Access  // nil without the key
-	Alerts []Alert  // as Checks
+	Undo   UndoMode // the key `undo`; the default is UndoAuto
+	Checks []Check  // the health checks of the manifest and its instances, unless their `when` is false
+	Again  int      // the key `again`; raising it retries the held changes
+	Access *Access  // the key `access`, or nil
+	Alerts []Alert  // the alerts of the manifest and its instances, unless their `when` is false
 
-	DeclaresUndo bool // the manifest has the key undo
+	DeclaresUndo bool // the manifest has the key `undo`
 
 	FileLoops []FileLoop
-	// CommandIDTemplates are the unevaluated ids of the commands whose name has literal text, and a variable or a
-	// fact. With other values, the manifest declares other commands that match them.
+	// CommandIDTemplates are the unevaluated ids of the commands whose name combines literal text with a variable or
+	// a fact. With other values, the manifest declares other commands whose ids match these templates.
 	CommandIDTemplates []string
 
 	Digests ManifestDigests

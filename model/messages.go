@@ -42,7 +42,8 @@ func (m *Messages) Alert(texts ...string) { m.add(Message{Kind: MessageNote, IsA
 
 func (m *Messages) add(message Message, texts []string) {
 	*m = slices.Grow(slices.Clip(*m), len(texts))
-	for _, message.Text = range texts {
+	for _, text := range texts {
+		message.Text = text
 		*m = append(*m, message)
 	}
 }

@@ -136,5 +136,7 @@ func (b *Body) NeedsAccount(userProperty, groupProperty string) {
 }
 
 func (b *Body) claim(property string, o Object, part string, kind ClaimKind) {
-	b.Objects.Claims = append(b.Objects.Claims, Claim{Object: o, Part: part, Relation: kind, Property: property, Pos: b.posOf(property)})
+	b.Objects.Claims = append(b.Objects.Claims, Claim{
+		Object: o, Part: part, Relation: kind, Property: property, Pos: b.posOf(property),
+	})
 }

@@ -4,7 +4,7 @@ package model
 // manifest is loaded.
 //
 // Resource.Path is nil for other types, and if an unread fact decides the path. The methods of Resource in this file
-// then return the zero value.
+// then return the zero value. The step that purges a directory has a Path with only Purge.
 type Path struct {
 	Name           string // absolute
 	IsDirectory    bool   // the path must be a directory

@@ -51,7 +51,7 @@ type Declaration struct {
 	Alias       string   `json:"alias"`
 	Description string   `json:"description"`
 	Tags        []string `json:"tags"`
-	Instances   []string `json:"instances,omitempty"` // as in Resource
+	Instances   []string `json:"instances,omitempty"` // as in Origin
 	Pos
 }
 

@@ -87,7 +87,9 @@ func (s *Sharing) spare(lacking, fulfilled map[string]bool, chosen []string) fun
 		}
 	}
 	return func(on *Resource) bool {
-		isOfHeld := isHeld(on.Origin.Instances) && (on.Origin.Sharing == nil || !slices.ContainsFunc(on.Origin.Sharing.Ways, isOpen))
-		return hasOpenWay && (spared[on.ID()] || isOfHeld) && !slices.Contains(s.Own, on.ID()) && !haveCommon(s.Own, on.Origin.Instances)
+		isOfHeld := isHeld(on.Origin.Instances) &&
+			(on.Origin.Sharing == nil || !slices.ContainsFunc(on.Origin.Sharing.Ways, isOpen))
+		return hasOpenWay && (spared[on.ID()] || isOfHeld) && !slices.Contains(s.Own, on.ID()) &&
+			!haveCommon(s.Own, on.Origin.Instances)
 	}
 }

@@ -18,11 +18,11 @@ type Spec interface {
 	Run(ctx context.Context, stage Stage) (Effect, error)
 }
 
-// About is what a Spec knows without reading the machine. It is not part of Resource, because removals, rollback
-// steps and facts have a Spec too, but no declared resource.
+// About has the data of a Spec that is available without reading the machine. It is not part of Resource, because
+// removals, rollback steps and facts have a Spec too, but no declared resource.
 type About struct {
 	Shown   Display
-	Files   InputFiles
+	Files   SpecFiles
 	Process ProcessTraits
 
 	Creates   bool // the resource has `creates`
@@ -56,8 +56,8 @@ type Display struct {
 	Environ []string
 }
 
-// InputFiles are the files that determine what a resource does.
-type InputFiles struct {
+// SpecFiles are the files that determine what a resource does.
+type SpecFiles struct {
 	// Inputs are the absolute paths of files and programs, such as a `source`. A user who can write to one of them
 	// controls what root does. A path that ends with a slash means everything in that directory, and a word without a
 	// slash means a program in PATH.

@@ -6,38 +6,40 @@ import "context"
 // an entry into a Spec.
 type Type struct {
 	Name       string
-	Meaning    string     // one sentence, for explain, the schema and the reference
-	More       string     // more paragraphs, for explain
-	Example    string     // resources as a list in YAML, for explain
-	Properties []Property // its own; those of every type are in Common
+	Meaning    string     // one sentence for `settle explain`, the schema and the reference
+	More       string     // further paragraphs for `settle explain`
+	Example    string     // a YAML list of resources for `settle explain`
+	Properties []Property // the type's own properties; Common has the properties that all types share
 	Decode     func(*Body) Spec
-	// Remove returns the step that removes an object that the type has created. Its Check
-	// does not act when the object is gone already, and sets Decision.Keep when it has to stay.
-	// nil: the type removes nothing.
+	// Remove returns the step that removes an object that the type has created. The step's Check decides not to act if
+	// the object is already gone, and sets Decision.Keep if the object must stay. Remove is nil if the type removes
+	// nothing.
 	Remove func(Leftover) Spec
-	// Close returns the step that ends the logins of an account whose removal waits. May be nil.
+	// Close returns the step that disables the logins of an account whose removal is postponed. It may be nil.
 	Close func(Leftover) Spec
-	// DeclareAbsent returns the name and the properties, each as NAME: VALUE in YAML, of a resource that
-	// removes an object. The name is "" when the record does not tell them. May be nil.
+	// DeclareAbsent returns the name and the properties of a resource that would remove an object. Each property is
+	// YAML of the form NAME: VALUE. The name is "" if the Leftover lacks the data. DeclareAbsent may be nil.
 	DeclareAbsent func(Leftover) (name string, properties []string)
 
-	// Identity lists the properties that name its object. Declarations of one object in several files
-	// or instances become one resource. A type without any, such as a command, is never merged.
+	// Identity lists the properties that identify a resource's object. If several files or instances declare the same
+	// object, the declarations are merged into one resource. If Identity is empty, as for `exec`, nothing is merged.
 	Identity  []string
 	Overlaps  bool // resources with different names may declare the same object
-	Refreshed bool // the refresh of an instance reaches its resources of this type
+	Refreshed bool // refreshing an instance refreshes the instance's resources of this type
 	Verbs     Verbs
 	Usage     Usage
-	// ReadSigns reads the signs of the declared resources of the type anew. May be nil.
+	// ReadSigns runs the built-in health checks of the type's declared resources. It may be nil.
 	ReadSigns func(context.Context) []Sign
-	LocksOut  bool // its signs tell of a lock-out, so also a run that undoes nothing reads them
-	// ListQuestions returns what settle check has to ask about the declared resources of the type. May be nil.
+	LocksOut  bool // ReadSigns can detect a lockout, which matters even in a run without rollback
+	// ListQuestions returns the health checks that `settle check` runs for the type's declared resources.
+	// It may be nil.
 	ListQuestions func() []Question
-	// ReadAdmins judges each user of the machine, or returns nil when the admins cannot be known. May be nil.
+	// ReadAdmins returns whether each user of the machine can log in and become root, or nil if that cannot be
+	// determined. It may be nil.
 	ReadAdmins func(context.Context) []Admin
-	// ReadLockOut reads whether an object of the type closes ssh, as a firewall can. reached is LockOut.Reached
-	// from before the run. May be nil.
+	// ReadLockOut reads whether an object of the type, such as a firewall, blocks ssh. reached is LockOut.Reached
+	// from before the run. ReadLockOut may be nil.
 	ReadLockOut func(ctx context.Context, reached []string) LockOut
-	// List returns the objects on the machine that no package has made. It changes nothing. May be nil.
+	// List returns the type's objects on the machine that no package has created. It changes nothing, and may be nil.
 	List func(context.Context, ListAsk) (Listing, error)
 }

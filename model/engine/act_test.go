@@ -48,7 +48,10 @@ func TestResultShowsWhatCheckAndRunReported(t *testing.T) {
 		},
 		{
 			"the warnings of Check and Run are joined",
-			scripted{decision: model.Decision{Act: true, Messages: model.NewMessages([]string{"one"}, nil)}, effect: model.Effect{Messages: model.NewMessages([]string{"two"}, nil)}},
+			scripted{
+				decision: model.Decision{Act: true, Messages: model.NewMessages([]string{"one"}, nil)},
+				effect:   model.Effect{Messages: model.NewMessages([]string{"two"}, nil)},
+			},
 			shown{Warnings: "one; two"},
 		},
 		{
@@ -129,7 +132,10 @@ func TestInterruptEndsTheRunningResourceAndStartsNoOther(t *testing.T) {
 			defer cancel(nil)
 			interrupt := errors.New("interrupted by SIGINT")
 			// The interrupt must also end the pause between two attempts, so the test never waits for TrySleep.
-			a := scripted{name: "a", decision: decidesToAct, effect: model.Effect{Began: true}, resource: model.Resource{Policy: model.Policy{Tries: 3, TrySleep: time.Hour}}}
+			a := scripted{
+				name: "a", decision: decidesToAct, effect: model.Effect{Began: true},
+				resource: model.Resource{Policy: model.Policy{Tries: 3, TrySleep: time.Hour}},
+			}
 			a.onRun = func(model.Stage) error { cancel(interrupt); return errScripted }
 			if row.inCheck {
 				a.onCheck = func(model.Ask, *model.Decision) error { cancel(interrupt); return nil }
@@ -165,7 +171,9 @@ func TestWatchGetsOutputUnlessTheResourceIsSensitive(t *testing.T) {
 					return nil
 				},
 			}
-			a := scripted{name: "a", decision: decidesToAct, resource: model.Resource{Policy: model.Policy{Sensitive: row.isSensitive}}, onRun: func(stage model.Stage) error {
+			a := scripted{name: "a", decision: decidesToAct, resource: model.Resource{
+				Policy: model.Policy{Sensitive: row.isSensitive},
+			}, onRun: func(stage model.Stage) error {
 				stage.CommandStarts(model.CommandStart{Output: model.OutputAlways})
 				if stage.Output != nil {
 					stage.Output([]byte("hello"))
@@ -205,9 +213,13 @@ func TestRestartOnTurnsARefreshIntoARestart(t *testing.T) {
 			service := walkScripted(t.Context(), []scripted{
 				{name: "unit", decision: model.Decision{Act: row.changes == "unit"}},
 				{name: "conf", decision: model.Decision{Act: row.changes == "conf"}},
-				{name: "service", subscribe: "unit conf", resource: model.Resource{Edges: model.Edges{Restarts: row.restarts}}, decision: decidesToAct},
+				{
+					name: "service", subscribe: "unit conf",
+					resource: model.Resource{Edges: model.Edges{Restarts: row.restarts}}, decision: decidesToAct,
+				},
 			}, plan, engine.Options{}).spec("service")
-			if stage := service.stages[0]; !stage.Refreshed || stage.Restart != row.want || service.lastAsk.Refresh.Restart != row.want {
+			if stage := service.stages[0]; !stage.Refreshed || stage.Restart != row.want ||
+				service.lastAsk.Refresh.Restart != row.want {
 				t.Errorf("refreshed: %v, restart: %v; want restart: %v", stage.Refreshed, stage.Restart, row.want)
 			}
 		})

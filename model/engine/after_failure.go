@@ -52,7 +52,8 @@ func (w *walk) findStoppingFailure(n int) (failed int, isStopped bool) {
 		return 0, false
 	}
 	failed = w.failures.first
-	if len(r.Origin.Instances) > 0 { // an instance goes on like a resource of another type, unless a part of it has failed
+	if len(r.Origin.Instances) > 0 {
+		// An instance continues like a resource of another type, unless a part of it has failed.
 		if failed, isStopped = w.failures.inInstance[r.Origin.Instances[0]]; !isStopped {
 			return 0, false
 		}
@@ -97,7 +98,9 @@ func (w *walk) isReload(r *model.Resource) bool {
 	if !r.IsRefreshOnly() || !r.Subscribes() || r.HasUnselectedPublisher {
 		return false
 	}
-	return !slices.ContainsFunc(r.Upstream, func(e model.Edge) bool { return e.Refresh && w.m.Resources[e.On].IsCommand() })
+	return !slices.ContainsFunc(r.Upstream, func(e model.Edge) bool {
+		return e.Refresh && w.m.Resources[e.On].IsCommand()
+	})
 }
 
 // skipAfterFailure ends resource n, which has work, if it must not start after a failure. It reports whether it did.

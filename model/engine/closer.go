@@ -205,7 +205,9 @@ func (w *walk) listOwedClosers(p *pair) (closers []Node) {
 		if !w.mustClose(n) || !w.canClose(inner) || inner != p && !slices.Contains(w.pairs.around[inner.opener], p) {
 			continue
 		}
-		t := Node{Resource: &w.m.Resources[n], Index: n, ID: inner.Closer, Ask: model.Ask{ID: inner.Closer}, now: w.opts.Now}
+		t := Node{
+			Resource: &w.m.Resources[n], Index: n, ID: inner.Closer, Ask: model.Ask{ID: inner.Closer}, now: w.opts.Now,
+		}
 		t.Ask.Force = w.opts.Forces(t.Resource)
 		closers = append(closers, w.adaptCloser(inner, t))
 	}

@@ -12,8 +12,8 @@ import (
 	"github.com/settle-cm/settle/model/engine"
 )
 
-// guardCase is a manifest whose resources share the guards of their instances. A guard is an `onlyif` that is written
-// as NAME:EXIT, or an `unless` if its name is "unless". Exit 9 means that it cannot start.
+// guardCase is one resource with its own and its inherited guards. A guard is an `onlyif` that is written as
+// NAME:EXIT, or an `unless` if its name is "unless". Exit 9 means that it cannot start.
 type guardCase struct {
 	name      string
 	own       string
@@ -69,7 +69,9 @@ func (l *guardLog) declare(c *guardCase) *model.Resource {
 		r.Spec = &model.Waiting{Err: errors.New("no fact")}
 	}
 	if c.isService {
-		r.Objects.Claims = []model.Claim{{Object: model.Object{Kind: model.ObjectUnit, Name: "r"}, Relation: model.ClaimOwns}}
+		r.Objects.Claims = []model.Claim{
+			{Object: model.Object{Kind: model.ObjectUnit, Name: "r"}, Relation: model.ClaimOwns},
+		}
 	}
 	if c.own != "" {
 		r.Guards.Own = l.guard(c.own, c.onRefresh)

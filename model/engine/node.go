@@ -116,7 +116,7 @@ func (w *walk) lookAhead(n int, t *Node) {
 }
 
 // nameMaker sets t.maker to the resource most likely to create what t's resource is missing. direct lists the direct
-// dependencies with planned changes; pendingAny is node.pendingAny.
+// dependencies with planned changes; pendingAny is nodeState.pendingAny.
 func (w *walk) nameMaker(t *Node, pendingAny int, direct []*model.Resource) {
 	if pendingAny >= 0 && onlyRuns(t.Resource) { // a service often depends on its package only through its config files
 		for _, earlier := range w.past.unseen {

@@ -17,8 +17,14 @@ func TestResourcesThatMustNotRunAtTheSameTime(t *testing.T) {
 		most      int // at the same time
 	}{
 		{"owners of different objects run together", []model.Resource{owningPath("/a"), owningPath("/b")}, 2},
-		{"owners of one object run one after the other", []model.Resource{owningPath("/conf"), owningPath("/conf"), claiming(model.ClaimRemoves, conf)}, 1},
-		{"readers of one object run together", []model.Resource{claiming(model.ClaimNeeds, conf), claiming(model.ClaimNeeds, conf)}, 2},
+		{
+			"owners of one object run one after the other",
+			[]model.Resource{owningPath("/conf"), owningPath("/conf"), claiming(model.ClaimRemoves, conf)}, 1,
+		},
+		{
+			"readers of one object run together",
+			[]model.Resource{claiming(model.ClaimNeeds, conf), claiming(model.ClaimNeeds, conf)}, 2,
+		},
 		{"an owner of two parts does not wait for itself", []model.Resource{claiming(model.ClaimOwns, conf, conf)}, 1},
 		{"a removal runs alone", []model.Resource{{}, removal, removal, {}}, 1},
 		{"resources after a removal run together again", []model.Resource{removal, {}, {}}, 2},
@@ -69,7 +75,11 @@ func TestCheckInAPlanGetsThePlannedStateOfEarlierResources(t *testing.T) {
 		{"the planned state of a removal", []scripted{remover}, scripted{}, true, ""},
 		{"nothing of an unrelated resource", []scripted{writer}, scripted{}, false, ""},
 		{"an owned object without a planned state is unknown", []scripted{scriptedFile("a", "/conf")}, scripted{require: "a"}, false, "t#a"},
-		{"an object that is only read stays as it is", []scripted{{name: "a", resource: claiming(model.ClaimNeeds, conf), decision: decidesToAct}}, scripted{require: "a"}, false, ""},
+		{
+			"an object that is only read stays as it is",
+			[]scripted{{name: "a", resource: claiming(model.ClaimNeeds, conf), decision: decidesToAct}},
+			scripted{require: "a"}, false, "",
+		},
 		{"a planned state is uncertain if it depends on a command", []scripted{{name: "command", decision: decidesToAct}, follower}, scripted{require: "a"}, true, "t#command"},
 	} {
 		t.Run(row.name, func(t *testing.T) {

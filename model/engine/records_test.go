@@ -26,7 +26,9 @@ func TestJournalRecordsHowAResourceEnded(t *testing.T) {
 		{"a shutdown", scripted{effect: model.Effect{Ended: model.Shutdown}}, model.EndShutdown},
 		{"a failure before any effect", scripted{runErr: errScripted}, model.EndNothing},
 		{"a failure", scripted{effect: began, runErr: errScripted}, model.EndFailed},
-		{"an ignored failure", scripted{effect: began, runErr: errScripted, resource: model.Resource{Policy: model.Policy{IgnoreFailure: true}}}, model.EndIgnored},
+		{"an ignored failure", scripted{
+			effect: began, runErr: errScripted, resource: model.Resource{Policy: model.Policy{IgnoreFailure: true}},
+		}, model.EndIgnored},
 	} {
 		t.Run(row.name, func(t *testing.T) {
 			a := row.resource
@@ -55,7 +57,10 @@ func TestProcessIsRecordedWhileItRuns(t *testing.T) {
 
 func TestBootIDIsRecordedOnlyForAResourceThatReboots(t *testing.T) {
 	for reboots, want := range map[bool]string{true: "boot-1", false: ""} {
-		a := scripted{name: "a", about: model.About{Journaled: true, Process: model.ProcessTraits{Reboots: reboots}}, decision: decidesToAct}
+		a := scripted{
+			name: "a", about: model.About{Journaled: true, Process: model.ProcessTraits{Reboots: reboots}},
+			decision: decidesToAct,
+		}
 		if begin := walkScripted(t.Context(), []scripted{a}, model.Plan{}, engine.Options{Boot: "boot-1"}).records[0]; begin.Boot != want {
 			t.Errorf("reboots: %v: the first record has the boot id %q, want %q", reboots, begin.Boot, want)
 		}

@@ -146,9 +146,9 @@ func (w *scriptedWalk) errorText() string {
 }
 
 // claiming returns a resource that has the same relation to each object, such as model.ClaimOwns.
-func claiming(role model.ClaimKind, objects ...model.Object) (r model.Resource) {
+func claiming(kind model.ClaimKind, objects ...model.Object) (r model.Resource) {
 	for _, o := range objects {
-		r.Objects.Claims = append(r.Objects.Claims, model.Claim{Object: o, Relation: role})
+		r.Objects.Claims = append(r.Objects.Claims, model.Claim{Object: o, Relation: kind})
 	}
 	return r
 }

@@ -13,7 +13,10 @@ import (
 func aroundAPackage(between scripted) []scripted {
 	between.name = "a"
 	return []scripted{
-		{name: "package", needs: "repository", resource: claiming(model.ClaimNeeds, packages.Repository("")), decision: decidesToAct},
+		{
+			name: "package", needs: "repository", resource: claiming(model.ClaimNeeds, packages.Repository("")),
+			decision: decidesToAct,
+		},
 		between,
 		{name: "repository", resource: claiming(model.ClaimProvides, packages.Repository("")), decision: decidesToAct},
 	}

@@ -98,7 +98,8 @@ func (w *walk) adviseOrder(n int, missing []model.Object, err error) error {
 	}
 	for _, other := range later {
 		r := &w.m.Resources[other]
-		if other != n && r.Off == nil && slices.ContainsFunc(missing, func(o model.Object) bool { return provides(r, o) }) {
+		if other != n && r.Off == nil &&
+			slices.ContainsFunc(missing, func(o model.Object) bool { return provides(r, o) }) {
 			return fmt.Errorf("%w; if %s creates it, add require: %[2]s", err, r.ID())
 		}
 	}
@@ -133,7 +134,8 @@ func provides(r *model.Resource, o model.Object) bool {
 			return false
 		}
 		isLink := r.IsLeaf() && len(r.Objects.Uses) > 0
-		return (!c.IsExclusive() || isLink) && strings.HasPrefix(o.Name, c.Name+"/") || r.CreatesParents() && strings.HasPrefix(c.Name, o.Name+"/")
+		return (!c.IsExclusive() || isLink) && strings.HasPrefix(o.Name, c.Name+"/") ||
+			r.CreatesParents() && strings.HasPrefix(c.Name, o.Name+"/")
 	})
 }
 
@@ -152,5 +154,6 @@ func chooseOpener(r *model.Resource, earlier, required []*model.Resource) string
 
 // isForeseeable reports whether a resource creates only its own objects, unlike a package, a service or a command.
 func isForeseeable(r *model.Resource) bool {
-	return len(r.Objects.Installs) == 0 && !onlyRuns(r) && slices.ContainsFunc(r.Objects.Claims, func(c model.Claim) bool { return c.Relation != model.ClaimNeeds })
+	return len(r.Objects.Installs) == 0 && !onlyRuns(r) &&
+		slices.ContainsFunc(r.Objects.Claims, func(c model.Claim) bool { return c.Relation != model.ClaimNeeds })
 }

@@ -49,12 +49,18 @@ func TestPlanAcceptsAMissingObjectThatAnEarlierResourceProvides(t *testing.T) {
 		{"not another path", owningPath("/srv/app"), path("/srv/web"), false},
 		{"not a path that it removes", claiming(model.ClaimRemoves, path("/srv/app")), path("/srv/app"), false},
 		{"an account", claiming(model.ClaimProvides, model.GroupObject("app")), model.GroupObject("app"), true},
-		{"not an object of another kind", claiming(model.ClaimFills, path("/srv")), model.Object{Kind: "mount", Name: "/srv/app"}, false},
+		{
+			"not an object of another kind", claiming(model.ClaimFills, path("/srv")),
+			model.Object{Kind: "mount", Name: "/srv/app"}, false,
+		},
 		{"the resource itself", owningPath("/other"), model.Object{Kind: "t", Name: "a"}, true},
 		{"its role instance", role, model.Object{Kind: "database", Name: "shop"}, true},
 		{"a program in bin", owningPath("/usr/local/bin/psql"), program, true},
 		{"not a file with the name of the program", owningPath("/etc/psql"), program, false},
-		{"a path in a directory that it fills", claiming(model.ClaimFills, path("/srv/app")), path("/srv/app/bin"), true},
+		{
+			"a path in a directory that it fills", claiming(model.ClaimFills, path("/srv/app")), path("/srv/app/bin"),
+			true,
+		},
 		{"not a path in an empty directory", owningPath("/srv/app"), path("/srv/app/bin"), false},
 		{"a path behind a symlink", with(&model.Path{IsLeaf: true}, "/opt/app"), path("/srv/app/bin"), true},
 		{"a parent that it creates", with(&model.Path{CreatesParents: true}), path("/srv"), true},
@@ -209,7 +215,8 @@ func TestPlanReportsWhyAChangeWouldFail(t *testing.T) {
 				d.Obstacles = []error{row.obstacle}
 			}
 			b := planScripted(t, scripted{name: "command", decision: decidesToAct}, scriptedFile("file", "/conf"), scripted{name: "b", require: row.require, decision: d}).result("b")
-			if warning, note := strings.Join(b.Warnings(), "; "), strings.Join(b.Notes(), "; "); b.Fails != row.fails || warning != row.warning || note != row.note {
+			warning, note := strings.Join(b.Warnings(), "; "), strings.Join(b.Notes(), "; ")
+			if b.Fails != row.fails || warning != row.warning || note != row.note {
 				t.Errorf("fails %d, warning %q, note %q; want %d, %q, %q", b.Fails, warning, note, row.fails, row.warning, row.note)
 			}
 		})

@@ -12,9 +12,9 @@ func Repository(name string) model.Object { return model.Object{Kind: "repositor
 
 // ListAwaited returns the indexes of the repository resources that m.Resources[n] waits for.
 func ListAwaited(m *model.Manifest, n int) (repositories []int) {
-	has := func(n int, role model.ClaimKind) bool {
+	has := func(n int, kind model.ClaimKind) bool {
 		return slices.ContainsFunc(m.Resources[n].Objects.Claims, func(c model.Claim) bool {
-			return c.Relation == role && c.Object == Repository("")
+			return c.Relation == kind && c.Object == Repository("")
 		})
 	}
 	if !has(n, model.ClaimNeeds) {

@@ -184,7 +184,7 @@ func (f *file) About() model.About {
 	}
 	return model.About{
 		Independent: f.isIndependent(),
-		Files: model.InputFiles{
+		Files: model.SpecFiles{
 			Inputs: append(f.validator.Inputs(), sources...), Sources: sources, Decrypted: f.decrypted,
 		},
 	}

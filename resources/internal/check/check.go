@@ -97,7 +97,7 @@ func (s *spec) Form() []byte { return s.form }
 
 func (s *spec) About() model.About {
 	return model.About{
-		Process: model.ProcessTraits{Spawns: true}, Files: model.InputFiles{Inputs: s.inputs},
+		Process: model.ProcessTraits{Spawns: true}, Files: model.SpecFiles{Inputs: s.inputs},
 		Shown: model.Display{Environ: s.environ},
 	}
 }

@@ -213,7 +213,7 @@ func (p *piece) claim(b *model.Body, key string) model.Spec {
 
 // About reports that the resource reads and changes only its file.
 func (p *piece) About() model.About {
-	return model.About{Independent: true, Files: model.InputFiles{Inputs: p.writer.Validator.Inputs()}}
+	return model.About{Independent: true, Files: model.SpecFiles{Inputs: p.writer.Validator.Inputs()}}
 }
 
 // edit returns the result of editing f, without writing it.

@@ -20,7 +20,7 @@ import (
 type Copied struct {
 	ID   string // the resource's id
 	Name string // relative to the manifest where possible, so that it is the same in every checkout
-	// IsProjectFile is set if a `type: file` property names the file; see model.InputFiles.ProjectFiles.
+	// IsProjectFile is set if a `type: file` property names the file; see model.SpecFiles.ProjectFiles.
 	IsProjectFile bool
 
 	path string // ends with a slash for a tree

@@ -261,7 +261,7 @@ func TestStaysAfterAnAccident(t *testing.T) {
 func TestStaysWhileItIsNeeded(t *testing.T) {
 	ann, ofAnn := madeUser("ann"), needs(model.UserObject("ann"))
 	copies := with(file("copy", "/srv/copy"), func(r *model.Resource) {
-		r.Spec = spec{about: model.About{Files: model.InputFiles{Sources: []string{"/srv/./old"}}}}
+		r.Spec = spec{about: model.About{Files: model.SpecFiles{Sources: []string{"/srv/./old"}}}}
 	})
 	withParents := with(file("new", "/srv/old/new"), func(r *model.Resource) { r.Path.CreatesParents = true })
 	testStays(t, []stayCase{

@@ -16,7 +16,7 @@ type withFile struct {
 }
 
 func (w withFile) About() model.About {
-	return model.About{Files: model.InputFiles{
+	return model.About{Files: model.SpecFiles{
 		Sources: []string{w.path}, ProjectFiles: map[string]string{w.path: "../dist/web"},
 	}}
 }
