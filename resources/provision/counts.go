@@ -51,18 +51,11 @@ func Count(counts map[string]Counts, m *model.Manifest, results []model.Result) 
 	return paused
 }
 
-// Site returns the site of a provision, for metrics; false if findServer finds none.
+// Site returns the site of a provision, for metrics. It returns false for another type.
 func Site(r *model.Resource) (site string, ok bool) {
-	s, ok := findServer(r)
+	s, ok := r.Spec.(*server)
 	if !ok {
 		return "", false
 	}
 	return s.site, true
-}
-
-// findServer returns the Spec of a provision. It returns false for another type, and for a provision in a role instance
-// that has guards.
-func findServer(r *model.Resource) (*server, bool) {
-	s, ok := r.Spec.(*server)
-	return s, ok && !r.IsGuarded()
 }

@@ -50,6 +50,25 @@ func TestPrepareReturnsTheInputAndWritesNothing(t *testing.T) {
 	}
 }
 
+func TestAProvisionWithInheritedGuardsHasASiteAndAnInput(t *testing.T) {
+	s := newSite(t)
+	newIssuer(s)
+	server, _ := s.loadSpecs(ed25519, resources.World{})
+	r := &model.Resource{Spec: server, Guards: &model.GuardSet{Inherited: [][]*model.InstanceGuard{{{}}}}}
+	if !r.IsGuarded() {
+		t.Fatal("the resource is not guarded")
+	}
+	if _, err := provision.Prepare(t.Context(), r); err != nil {
+		t.Error(err)
+	}
+	counts := map[string]provision.Counts{}
+	m := &model.Manifest{Resources: []model.Resource{*r}}
+	provision.Count(counts, m, []model.Result{{Status: model.Failed, Acted: true}})
+	if site, ok := provision.Site(r); !ok || counts[site].Failures != 1 {
+		t.Errorf("site %q, %v, counts %v; want one failure", site, ok, counts)
+	}
+}
+
 func TestDenyListStopsACertificateRequest(t *testing.T) {
 	for name, pattern := range map[string]string{"a plain expression": `^node1\.`, "an expression between slashes, as in Choria": `/^node1\./`} {
 		t.Run(name, func(t *testing.T) {

@@ -13,7 +13,7 @@ import (
 // Prepare returns the exact input that the helper of a provision would get now. It writes
 // nothing: where the server has no keys yet, the input has temporary ones.
 func Prepare(ctx context.Context, r *model.Resource) ([]byte, error) {
-	s, ok := findServer(r)
+	s, ok := r.Spec.(*server)
 	if !ok {
 		return nil, errors.New("it is no provision")
 	}
