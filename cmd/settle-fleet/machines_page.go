@@ -11,7 +11,6 @@ import (
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/page"
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/release"
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/rollout"
-	"github.com/settle-cm/settle/model"
 )
 
 // writePage prints the machines that are shown as an HTML page. all are the
@@ -56,7 +55,7 @@ func newPage(fleet, selector string, shown []machineStatus, now time.Time) *page
 			r := m.Releases[name]
 			row := page.Row{
 				Machine: m.Machine, Release: r.Name(name), State: r.State, Bad: m.Silent || isFailed(&r), Notes: strings.Join(notesOf(m, name, ""), "; "),
-				Behind: m.Behind[name] > 0, Contact: model.DescribeAge(now.Sub(m.Told)), Agent: m.Agent, Labels: ownLabels(m.Labels),
+				Behind: m.Behind[name] > 0, Contact: ago(now.Sub(m.Told)), Agent: m.Agent, Labels: ownLabels(m.Labels),
 			}
 			if m.Silent {
 				row.State = "silent" // its last state is no longer known to hold

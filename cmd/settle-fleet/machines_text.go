@@ -42,7 +42,7 @@ func writeMachines(w io.Writer, machines []machineStatus, header bool, now time.
 				r.State = "absent"
 			}
 			notes := strings.Join(notesOf(m, name, seen), "; ")
-			rows = append(rows, []string{m.Machine, r.Name(name), r.State, notes, model.DescribeAge(now.Sub(m.Told)), cmp.Or(m.Agent, "-"), behindText(m, name)})
+			rows = append(rows, []string{m.Machine, r.Name(name), r.State, notes, ago(now.Sub(m.Told)), cmp.Or(m.Agent, "-"), behindText(m, name)})
 		}
 	}
 	text := table(rows)
@@ -76,6 +76,20 @@ func table(rows [][]string) *strings.Builder {
 		text.WriteString(strings.TrimRight(string(line), " ") + "\n")
 	}
 	return text
+}
+
+// ago formats an age, such as "5m ago".
+func ago(age time.Duration) string {
+	const day = 24 * time.Hour
+	switch {
+	case age >= 2*day:
+		return fmt.Sprintf("%dd ago", age/day)
+	case age >= 2*time.Hour:
+		return fmt.Sprintf("%dh ago", age/time.Hour)
+	case age >= 2*time.Minute:
+		return fmt.Sprintf("%dm ago", age/time.Minute)
+	}
+	return fmt.Sprintf("%ds ago", max(age, 0)/time.Second)
 }
 
 // behindText returns "behind" if the machine should have a newer version. It omits that version, because scripts grep the
