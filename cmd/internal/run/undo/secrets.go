@@ -186,14 +186,12 @@ func hideResult(it *item, o model.Result) model.Result {
 	case hasValues || !hasBuiltinMessages:
 		o.Reason = model.DescribeCauses(o.Causes)
 	}
-	warnings, notes := o.Warnings(), o.Notes()
 	if !hasBuiltinMessages {
-		notes = hideAll(notes)
+		o.Messages = hideMessages(o.Messages, model.MessageNote)
 	}
 	if it.runsProgram() {
-		warnings = hideAll(warnings)
+		o.Messages = hideMessages(o.Messages, model.MessageWarning)
 	}
-	o.Messages = model.NewMessages(warnings, notes).WithFlagsOf(o.Messages)
 	o.Keep = hideKeep(it, o.Keep, hasBuiltinMessages)
 	return o
 }
@@ -225,9 +223,11 @@ func mayHaveSecretValue(it *item, cause *model.Cause) bool {
 	return it.Kind != model.ObjectUnit && cause.Kind != model.CauseUnwanted && cause.Property != "mode"
 }
 
-func hideAll(texts []string) []string {
-	if len(texts) == 0 {
-		return nil
+// hideMessages replaces the messages of one kind, if there are any, with a single placeholder.
+func hideMessages(messages model.Messages, kind model.MessageKind) model.Messages {
+	others := slices.DeleteFunc(slices.Clone(messages), func(m model.Message) bool { return m.Kind == kind })
+	if len(others) == len(messages) {
+		return messages
 	}
-	return []string{hidden}
+	return append(others, model.Message{Kind: kind, Text: hidden})
 }
