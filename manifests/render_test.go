@@ -20,6 +20,7 @@ type essence struct {
 	Manifest  model.Manifest
 	Resources []model.Resource
 	About     []model.About
+	Guarded   []bool
 }
 
 func essenceOf(m *model.Manifest) essence {
@@ -39,6 +40,7 @@ func essenceOf(m *model.Manifest) essence {
 		about.Files.Inputs = nil          // a validator that is written as ./check starts elsewhere, and a warning says so
 		about.Shown.Surroundings.Cwd = "" // it is rendered as an absolute path
 		e.About = append(e.About, about)
+		e.Guarded = append(e.Guarded, r.IsGuarded())
 		if r.Exec != nil {
 			r.Exec = new(*r.Exec)
 			r.Exec.Creates, r.Exec.Inputs = nil, nil
