@@ -60,6 +60,17 @@ func listFiles(dir string) (names []string, err error) {
 	return names, err
 }
 
+func TestFindKeyReadsUTF16(t *testing.T) {
+	t.Parallel()
+	text := []byte{0xff, 0xfe}
+	for _, c := range []byte("AGE-SECRET-KEY-1AAAA\r\n") {
+		text = append(text, c, 0)
+	}
+	if got := findKey(text); got != AgeKey {
+		t.Errorf("got %v, want %v", got, AgeKey)
+	}
+}
+
 func TestFindKeys(t *testing.T) {
 	t.Parallel()
 	const private = "-----BEGIN OPENSSH " + "PRIVATE KEY-----\r\nAAAA\r\n"
