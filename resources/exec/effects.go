@@ -11,7 +11,7 @@ func (c *command) describeEffects() model.ExecEffects {
 	hasInputs := len(c.inputs.patterns) > 0
 	isStateless := lacksUndo && !hasInputs && len(c.guards.Creates) == 0
 	return model.ExecEffects{
-		NeedsNoState:      c.surroundings.IsInteractive && isStateless && c.About().Check,
+		NeedsNoState:      c.surroundings.IsInteractive && isStateless && c.isCheck(),
 		IsStandalone:      lacksUndo && !c.guards.RefreshOnly && !c.reboots,
 		IsBoundToCheckout: hasInputs && !c.inputs.isRelocatable && c.runsInCheckout(),
 	}

@@ -20,15 +20,14 @@ type waiter struct {
 	findHolder func() (string, error)
 	isLocked   func(error) bool
 	stage      model.Stage
-	now        func() time.Time
 	limit      time.Duration
 	waited     time.Duration
 }
 
 // awaitLock waits until no other package manager is running, and reports whether it had to wait.
 func (w *waiter) awaitLock(ctx context.Context) (found bool, err error) {
-	start := w.now()
-	defer func() { w.waited += w.now().Sub(start) }()
+	start := time.Now()
+	defer func() { w.waited += time.Since(start) }()
 	for ; ; found = true {
 		holder, err := w.findHolder()
 		if err != nil || holder == "" {
@@ -37,7 +36,7 @@ func (w *waiter) awaitLock(ctx context.Context) (found bool, err error) {
 		if !found && w.stage.Output != nil { // a silent wait of minutes looks like a hang
 			w.stage.Output([]byte("waiting for another package manager: " + holder))
 		}
-		if w.waited+w.now().Sub(start) >= w.limit {
+		if w.waited+time.Since(start) >= w.limit {
 			return true, fmt.Errorf("another package manager runs: %s, waited %s", holder, w.limit)
 		}
 		if err := model.Sleep(ctx, lockPace); err != nil {

@@ -9,7 +9,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/packages"
@@ -57,7 +56,7 @@ func (r *resource) Run(ctx context.Context, stage model.Stage) (model.Effect, er
 		ctx = limited
 	}
 	a := &attempt{db: db, m: db.manager, mem: parseMemory(stage.LastState)}
-	a.waiter = waiter{findHolder: a.m.LockHolder, isLocked: a.m.IsLocked, stage: stage, now: time.Now, limit: r.lockTimeout}
+	a.waiter = waiter{findHolder: a.m.LockHolder, isLocked: a.m.IsLocked, stage: stage, limit: r.lockTimeout}
 	_, a.joined = r.machine.findServed(r.ref)
 	var downloaded string
 	if a.r, downloaded, err = r.bindToAct(ctx, db, &a.mem, stage); downloaded != "" {

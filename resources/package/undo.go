@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/packages"
@@ -281,7 +280,7 @@ func (s marking) Run(ctx context.Context, stage model.Stage) (model.Effect, erro
 		return model.Effect{}, errNotRoot
 	}
 	m, names := s.machine.databases[s.provider].manager, s.targetNames()
-	a := &attempt{waiter: waiter{findHolder: m.LockHolder, isLocked: m.IsLocked, stage: stage, now: time.Now, limit: s.lockTimeout}}
+	a := &attempt{waiter: waiter{findHolder: m.LockHolder, isLocked: m.IsLocked, stage: stage, limit: s.lockTimeout}}
 	exit, err := a.do(ctx, func() (model.Exit, error) {
 		switch s.former {
 		case "auto":

@@ -57,7 +57,7 @@ func (s *server) checkAuthorityExpiry(applied *contract.Reply) (notes, warnings 
 		expiry = findAuthorityExpiry(certificate, ca)
 	}
 	const advice = "; renew the CA, and let the helper return it"
-	switch left := expiry.Sub(time.Now()); {
+	switch left := time.Until(expiry); {
 	case expiry.IsZero(), left > expiryNotice:
 		return nil, nil
 	case left < 0:

@@ -137,7 +137,7 @@ func (s *server) runHelper(ctx context.Context, stage model.Stage, a *answer) (e
 	start := time.Now()
 	a.tried = true
 	if a.exit, err = helper.Asker(proc.Run)(ctx, cmd); a.exit.Began {
-		a.took = max(time.Now().Sub(start), 1)
+		a.took = max(time.Since(start), 1)
 	}
 	if err == nil {
 		a.reply, err = contract.ParseReply(a.exit.Reply, cmd.Redact.Redact)

@@ -72,7 +72,7 @@ func (s *server) checkWithoutController(d model.Decision) (model.Decision, error
 // warnOfRenewals returns a warning for the certificate and for the token, if less than a third of its validity is left.
 func (s *server) warnOfRenewals() (warnings []string) {
 	check := func(path string, from, until time.Time) {
-		if until.Sub(time.Now()) < until.Sub(from)/3 {
+		if time.Until(until) < until.Sub(from)/3 {
 			warnings = append(warnings, fmt.Sprintf("%s is due for renewal, and is valid until %s; apply over ssh from the controller",
 				s.name(path), formatExpiry(until)))
 		}

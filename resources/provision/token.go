@@ -103,7 +103,7 @@ func (s *server) noteSignerExpiry() []string {
 // noteExpiry returns a note if a token expires within expiryNotice. An expired token causes an error elsewhere.
 func (s *server) noteExpiry(token, name, consequence string) []string {
 	expires := time.Unix(int64(peekClaims(token).Expires), 0)
-	if left := expires.Sub(time.Now()); left < 0 || left > expiryNotice {
+	if left := time.Until(expires); left < 0 || left > expiryNotice {
 		return nil
 	}
 	return []string{fmt.Sprintf("%s expires on %s: %s", name, formatExpiry(expires), consequence)}

@@ -35,7 +35,7 @@ func Type(opts Options) model.Type {
 		Example:    example,
 		Properties: properties,
 		Decode: func(b *model.Body) model.Spec {
-			s := &service{machine: shared, declaration: decode(b), ref: b.Ref, isTask: b.FromPlaybook}
+			s := &service{machine: shared, declaration: decode(b), ref: b.Ref, fromPlaybook: b.FromPlaybook}
 			shared.declare(s, b)
 			b.Hooks.CheckAhead = model.AheadReadsState
 			return s
@@ -58,9 +58,9 @@ type machine struct {
 // service is one service as declared.
 type service struct {
 	declaration
-	machine *machine
-	ref     model.Ref
-	isTask  bool
+	machine      *machine
+	ref          model.Ref
+	fromPlaybook bool
 	// isLinkless says that systemctl enable has made no link in this run, so the unit stays disabled.
 	isLinkless bool
 	// formerParts are its parts before the first try of a refresh. A further try finds them failed already.
@@ -136,7 +136,7 @@ func (s *service) refuseSecondName(unit, id string) error {
 
 // isRivalOf is false for two tasks, each of which acts at its place.
 func (s *service) isRivalOf(other *service) bool {
-	return other.ref != s.ref && !(other.isTask && s.isTask)
+	return other.ref != s.ref && !(other.fromPlaybook && s.fromPlaybook)
 }
 
 // Check asks the service manager for the unit's state and compares it with the

@@ -300,10 +300,11 @@ func (p *piece) await() (model.Decision, error) {
 		return model.Decision{}, fmt.Errorf("%s does not exist yet; it will get the replacement", p.path)
 	}
 	file := model.PathObject(p.path)
+	// The Reversal is empty, because this happens only in a plan.
 	d := model.Decision{
 		Act: true, Action: model.ActionCreate, Reversal: &model.Reversal{},
 		Details: model.Details{Diff: kit.Hidden},
-	} // nothing to roll back: this happens only in a plan
+	}
 	d.Causes = []model.Cause{{Kind: model.CauseMissing, Object: file, Property: p.ref.Type}}
 	if !p.containsSecret() {
 		d.Diff = "+" + strings.ReplaceAll(strings.TrimSuffix(p.text, "\n"), "\n", "\n+") + "\n"

@@ -2,10 +2,8 @@
 // accesses the machine, and Driver, which implements a resource from one compare function. Writer edits files, removal.go
 // prunes them, and describe.go and return.go snapshot and restore them for undo.
 //
-// A subject (model.UndoTarget) is an object that undo can restore, a description is its snapshot, and a reversal lists the
-// subjects of one change. A proof is a fingerprint that shows whether a file is still as settle wrote it.
-//
-// The package cannot be renamed, because exported fields in the packages file and archive use one of its types.
+// An undo target (model.UndoTarget) is an object that undo can restore, and a reversal lists the targets of one change.
+// A proof is a fingerprint that shows whether a file is still as settle wrote it.
 package kit
 
 import (

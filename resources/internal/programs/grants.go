@@ -51,7 +51,7 @@ func (r *resource) compareRevoked(ctx context.Context, ask model.Ask) (*kit.Chan
 	_, isUnready := errors.AsType[model.UnreadyError](err)
 	switch {
 	case isUnready:
-		return &kit.Change{Decision: model.Decision{Prospects: model.Prospects{Keep: err.Error()}}}, nil
+		return keepFor(err.Error()), nil
 	case err != nil:
 		return nil, err
 	case !have.isPresent(), r.isRespelled(have):

@@ -205,7 +205,7 @@ func (r *resource) compareFormer(ctx context.Context, ask model.Ask) (*kit.Chang
 		return nil, err
 	}
 	if len(have[saysRefuse]) > 0 {
-		return &kit.Change{Decision: model.Decision{Prospects: model.Prospects{Keep: r.join(have[saysRefuse])}}}, nil
+		return keepFor(r.join(have[saysRefuse])), nil
 	}
 	last := parseLastState(ask.Last.State)
 	r.onceSecret = r.onceSecret.merge(last.secrets())
@@ -218,7 +218,7 @@ func (r *resource) compareFormer(ctx context.Context, ask model.Ask) (*kit.Chang
 		return nil, err
 	}
 	if c.lost != "" {
-		return &kit.Change{Decision: model.Decision{Prospects: model.Prospects{Keep: "its return " + c.lost}}}, nil
+		return keepFor("its return " + c.lost), nil
 	}
 	c.LastState, c.Traces = r.onceSecret.merge(last.items(), r.listItems()).String(), nil
 	return &c.Change, nil

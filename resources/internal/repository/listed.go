@@ -126,9 +126,8 @@ func (r *listed) rewrite(list string) (text string, hasLine bool) {
 
 // Check compares apt's source files with the declared line.
 func (r *listed) Check(_ context.Context, ask model.Ask) (model.Decision, error) {
-	d, object := model.Decision{
-		Reason: "as declared", Basis: model.Basis{Read: []string{"repository"}},
-	}, packages.Repository(r.line)
+	d := model.Decision{Reason: "as declared", Basis: model.Basis{Read: []string{"repository"}}}
+	object := packages.Repository(r.line)
 	due, err := r.compare(ask.Planned.State)
 	if err != nil || len(due) == 0 {
 		if err == nil && !r.absent && ask.RemembersState {

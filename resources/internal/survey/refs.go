@@ -141,10 +141,11 @@ func (s *survey) addEdit(ctx context.Context, name string, owner *model.Resource
 // mayBeAhead reports whether a file's `source` has changed since settle wrote the file, for example through an earlier
 // capture.
 func (s *survey) mayBeAhead(ctx context.Context, r *model.Resource) bool {
+	// On an error, there are no causes.
 	d, _ := r.Check(ctx, model.Ask{
 		ID: r.ID(), Last: model.LastRun{State: s.ask.Memory.LastStateOf(r)},
 		CheckMode: model.CheckMode{SkipGuards: true},
-	}) // on error, there are no causes
+	})
 	return slices.ContainsFunc(d.Causes, func(c model.Cause) bool {
 		return c.Kind == model.CauseSourceChanged || c.Kind == model.CauseManifestChanged && c.Property == "content"
 	})

@@ -81,8 +81,6 @@ func (c *comparison) findFaultOfHome(home string, server sshd.Settings) string {
 	return fault
 }
 
-func (c *comparison) warn(text string) { c.Warn(text) }
-
 func (c *comparison) addUnmet(text string) { c.Unmet = append(c.Unmet, text) }
 
 // checkOtherKeys reports undeclared keys in another file that sshd reads. The file is kept, since it may contain a

@@ -38,7 +38,7 @@ var faults = map[string]string{
 		"(for exec: command.process in run.go)",
 	rerun: "a command with `inputs` does not run again. Decode the value into a field that relevantTexts in resources/exec/run.go reads, " +
 		"such as command.argv or command.env. Add a new text there only if the property is set, or an upgrade reruns every command",
-	plan: "a saved plan stays valid. List the absolute path of the file in About.Sources and About.Inputs",
+	plan: "a saved plan stays valid. List the absolute path of the file in About.Files.Sources and About.Files.Inputs",
 	undo: "the undo record stays the same, so an undo runs without the value. Decode it into a field that subject in resources/exec/undo.go " +
 		"stores, such as command.argv or command.env. A new field of stored needs omitempty, and a line in restore",
 	row: "a plan does not show it. If the property adds an argument, append the argument to command.text.filled and command.text.line " +
@@ -46,7 +46,7 @@ var faults = map[string]string{
 		"For any other property, add a string to model.Surroundings, set it while decoding, " +
 		"and list it in listSurroundings in cmd/internal/report/render/brief.go",
 	redaction: "a token is not redacted. Pass each variable in CommandStart.Environ (for exec: decode it into command.env) or in " +
-		"About.Environ, and put only names into model.Surroundings",
+		"About.Shown.Environ, and put only names into model.Surroundings",
 	restore: "the undo runs differently from the command. Copy the value in both subject and restore in resources/exec/undo.go",
 	waiting: "if the value needs an unread fact, a plan does not say so. List the property in describeCommand in manifests/decode/waiting.go",
 }
