@@ -55,7 +55,8 @@ func manyWords(l *lab, n int) ([]program, error) {
 	}, err
 }
 
-// owingManifest has a task, build, that leaves a refresh of deploy owed. The file keeps the undo record in use.
+// owingManifest has a task, build, that leaves a refresh of deploy owed. Its `file` resource makes settle keep an
+// undo record.
 const owingManifest = `resources:
 - file:
   - conf: {path: conf, content: x}

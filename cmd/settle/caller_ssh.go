@@ -77,7 +77,7 @@ func (c controller) needsEmptyApply() bool { return c.guest.IsDrained() || c.gue
 func (controller) reportFailedPlan() {} // the controller reports it for all hosts
 
 func (c controller) setBeforeHook(j *run.Request, isWhole bool) {
-	if j.Remote == nil { // settle undo has no other settings of the controller
+	if j.Remote == nil { // settle undo does not call addController
 		j.Remote = &run.Remote{}
 	}
 	j.Remote.BeforeHook = c.guest.NewBeforeHook(isWhole)

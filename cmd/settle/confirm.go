@@ -29,7 +29,7 @@ func (a *app) confirm(j *job, paths []string) ([]exit.Ending, bool) {
 func (j *job) asPlan() *job {
 	plan := *j
 	plan.Mode, plan.KeepPlan, plan.DetailedExitcode, plan.report.Report = mode.Plan, true, false, nil
-	if j.Remote != nil { // the plan sets PlannedTerms, which must not replace those of the apply
+	if j.Remote != nil { // copy it, because the plan overwrites PlannedTerms, which the apply still needs
 		plan.Remote = new(*j.Remote)
 	}
 	return &plan

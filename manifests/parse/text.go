@@ -81,7 +81,7 @@ func newText(data []byte) (Text, *model.Problem) {
 	}
 	raw := string(data)
 	t := Text{All: model.DecodeText(raw)}
-	// The mark of UTF-32 can begin with the mark of UTF-16, so such a file is decoded wrongly.
+	// Refuse UTF-32, whose byte order mark DecodeText can mistake for UTF-16, and UTF-16 that DecodeText left as it is.
 	if name := wideEncoding(data); name == "UTF-32" || name != "" && t.All == raw {
 		return Text{}, &model.Problem{Pos: start, Advice: model.Advice{Message: "the file is " + name + " text", Suggestion: "save it as UTF-8"}}
 	}

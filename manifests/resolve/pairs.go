@@ -177,7 +177,8 @@ func (g *pairing) shareFacts(p *pair) {
 	case opener.Off == nil:
 		opener.Spec = &model.Waiting{Facts: slices.Clone(closer.Facts), Surroundings: opener.Spec.About().Shown.Surroundings}
 		if opener.Guards != nil {
-			opener.Guards.Inherited = nil // they run once the facts are read
+			// The placeholder runs no guards. The load after the facts are read restores them.
+			opener.Guards.Inherited = nil
 		}
 	}
 }

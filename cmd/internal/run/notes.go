@@ -7,8 +7,8 @@ import (
 )
 
 // addNotes adds the notes and warnings that follow the last pass to the report, in the order in which they are printed.
-// Most have a note_ file. Two of those files need a later stage: compareGathered follows the verification, and
-// notePlanAsInput is part of saving a plan.
+// Most are in the files note_*.go. Two notes are added later: compareGathered after the verification, and
+// notePlanAsInput when a plan is saved.
 func (r *run) addNotes(ctx context.Context) error {
 	r.scope.NoteFullDisk()
 	r.warnOfOrphanedRefreshes()

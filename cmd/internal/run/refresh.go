@@ -70,7 +70,7 @@ func refuseOff(manifests []*model.Manifest, refs []string) *exit.Refusal {
 	for _, m := range manifests {
 		for i := range m.Resources {
 			if r := &m.Resources[i]; r.Off != nil && project.IsNamed(r, refs) {
-				if r.Off != nil && !r.IsDisabled() {
+				if !r.IsDisabled() {
 					return exit.Refuse(exit.Usage, "--refresh: %s has on_request: name it with --only too", r.ID())
 				}
 				return exit.Refuse(exit.Usage, "--refresh: %s does not run on this machine: its condition is false", r.ID())

@@ -17,8 +17,8 @@ type Remote struct {
 	HasNextLogin bool          // the controller names the login that is to confirm the run
 	LastingLogin string        // the account of the run if the controller names no next login, or ""
 
-	// Terms are what else a saved plan is bound to, by the name that a refusal gives them.
-	// PlannedTerms are their keyed sums, which a plan sets and an apply compares.
+	// Terms are the controller's inputs that must not change between a saved plan and its apply. The key is the name
+	// shown in the refusal. PlannedTerms are their keyed digests: a plan sets them, and an apply compares them.
 	Terms, PlannedTerms map[string]string
 
 	// BeforeHook waits for the rollout's `before` hook, and reports whether the machine may change. It is called before

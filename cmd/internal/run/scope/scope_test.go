@@ -11,7 +11,7 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-func TestWhenTheGateBarsAChange(t *testing.T) {
+func TestAwaitBeforeHook(t *testing.T) {
 	answer := func(isOpen bool) func(context.Context) bool {
 		return func(context.Context) bool { return isOpen }
 	}
@@ -20,7 +20,7 @@ func TestWhenTheGateBarsAChange(t *testing.T) {
 		run  *scope.Run
 		want error
 	}{
-		{"a local run has no gate", &scope.Run{}, nil},
+		{"a local run has no hook", &scope.Run{}, nil},
 		{"the command before has succeeded", &scope.Run{BeforeHook: answer(true)}, nil},
 		{"it has failed", &scope.Run{BeforeHook: answer(false)}, scope.ErrBeforeHookFailed},
 		{"a plan does not ask", &scope.Run{BeforeHook: answer(false), IsPlan: true}, nil},

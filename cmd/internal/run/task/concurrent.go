@@ -107,7 +107,7 @@ func (s *Selections) deferConcurrent(act engine.Act) engine.Act {
 	}
 }
 
-// IsDeferred reports whether the run under the lock has left a command for later.
+// IsDeferred reports whether command id was skipped under the lock, and starts in the concurrent phase.
 func (s *Selections) IsDeferred(id string) bool {
 	_, isLeft := s.concurrent.Load(id)
 	return isLeft

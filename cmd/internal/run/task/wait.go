@@ -14,8 +14,8 @@ import (
 // defaultWait is how long a call without --lock-timeout waits for the lock.
 const defaultWait = 10 * time.Minute
 
-// maxRereads limits how often a call that has seen no other run begins anew. A short run may have come and gone
-// unseen, but a fact that calls settle also writes to the journal, and does so each time.
+// maxRereads limits how often a call restarts with outdated facts if it has seen no other run hold the lock. A short
+// run may have written to the journal unnoticed, but so does a fact that calls settle, and that would repeat forever.
 const maxRereads = 20
 
 // Wait decides for which holders of the lock a call waits. One Wait serves all attempts of the call. A nil Wait allows none.

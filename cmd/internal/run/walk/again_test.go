@@ -166,7 +166,7 @@ func TestTheRecheck(t *testing.T) {
 	}})
 }
 
-func TestTheEndOfATurn(t *testing.T) {
+func TestTheStepsAfterAChange(t *testing.T) {
 	overridden := declared{id: "file#port", edit: func(r *model.Resource) {
 		r.Hooks.Review = func(context.Context, *model.PlannedState) []string {
 			return []string{"a drop-in overrides it"}
