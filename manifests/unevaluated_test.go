@@ -50,7 +50,8 @@ func TestUnevaluatedDigestIsStable(t *testing.T) {
 	if m == nil {
 		t.Fatal(problems)
 	}
-	if got, want := fmt.Sprintf("%x", m.Resources[0].Digests.Unevaluated), "79ce1446ad3f0fbf3bceb31627884105"; got != want {
+	const want = "79ce1446ad3f0fbf3bceb31627884105"
+	if got := fmt.Sprintf("%x", m.Resources[0].Digests.Unevaluated); got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
 }

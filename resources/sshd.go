@@ -72,7 +72,8 @@ func watchSSHD(t model.Type, server service.SSHD, adviser sshdAdviser) model.Typ
 	t.Decode = func(b *model.Body) model.Spec {
 		spec := decode(b)
 		at := slices.IndexFunc(b.Objects.Claims, func(c model.Claim) bool {
-			return c.Kind == model.ObjectPath && c.Relation == model.ClaimOwns && c.Part != model.PartAttributes && model.FindGrantor(c.Name) == "sshd"
+			return c.Kind == model.ObjectPath && c.Relation == model.ClaimOwns && c.Part != model.PartAttributes &&
+				model.FindGrantor(c.Name) == "sshd"
 		})
 		if at < 0 || b.Off {
 			return spec

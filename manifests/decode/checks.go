@@ -117,7 +117,8 @@ func newCheck(id string, body *model.Body) entry.Check {
 	c := entry.Check{References: slices.Clone(body.Each("covers")), HasCovers: body.Has("covers"), For: body.Duration("for"), Check: model.Check{
 		ID: id, Pos: body.Pos, Tries: max(1, body.Values["tries"].Int), TrySleep: trySleep(body),
 		Patience: model.DefaultPatience, Undoes: body.Bool("undo") || !body.Has("undo"),
-		Passes: max(1, body.Values["passes"].Int), HasPatience: body.Has("patience"), ListScripts: body.Hooks.ListScripts,
+		Passes:      max(1, body.Values["passes"].Int),
+		HasPatience: body.Has("patience"), ListScripts: body.Hooks.ListScripts,
 	}}
 	c.IsForApply = body.Bool("apply")
 	if c.HasPatience {

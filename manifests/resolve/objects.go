@@ -99,7 +99,8 @@ func areTasks(in entry.Entries, a, b int) bool {
 // or a git checkout. That is not a conflict.
 func shareDirectory(in entry.Entries, directory, filler owner) bool {
 	provides := func(c model.Claim) bool { return c.Relation == model.ClaimProvides && c.Object == filler.Object }
-	return in.Resources[directory.resource].IsDirectory() && directory.Part == model.PartContent && filler.Part == model.PartContent &&
+	return in.Resources[directory.resource].IsDirectory() && directory.Part == model.PartContent &&
+		filler.Part == model.PartContent &&
 		slices.ContainsFunc(in.Resources[filler.resource].Objects.Claims, provides)
 }
 
@@ -209,7 +210,9 @@ func indexEditors(in entry.Entries) map[string][]int {
 func addFills(in entry.Entries) {
 	for _, p := range in.Occupied {
 		if r := &in.Resources[p.Resource]; p.Fills {
-			r.Objects.Claims = append(r.Objects.Claims, model.Claim{Object: model.PathObject(p.Path), Relation: model.ClaimFills})
+			r.Objects.Claims = append(r.Objects.Claims, model.Claim{
+				Object: model.PathObject(p.Path), Relation: model.ClaimFills,
+			})
 		}
 	}
 }
@@ -229,7 +232,9 @@ func addCreates(in entry.Entries) {
 	for _, m := range append(listOutputBases(in.Resources), in.Makes...) {
 		if len(m.Path) <= entry.MaxPath && findNearest(m.Path, purged, found) >= 0 {
 			r := &in.Resources[m.Resource]
-			r.Objects.Claims = append(r.Objects.Claims, model.Claim{Object: model.PathObject(m.Path), Relation: model.ClaimNeeds})
+			r.Objects.Claims = append(r.Objects.Claims, model.Claim{
+				Object: model.PathObject(m.Path), Relation: model.ClaimNeeds,
+			})
 		}
 	}
 }

@@ -43,7 +43,9 @@ func TestWhichOutputsALoopTakesForFiles(t *testing.T) {
 	} {
 		resources := []model.Resource{{Pos: c.writer}}
 		resources[0].Origin.IsLoopItem = c.writer != model.Pos{}
-		resources[0].Exec = &model.Exec{Generates: &fileset.Set{Include: []fileset.Pattern{fileset.Parse("/p", c.output)}}}
+		resources[0].Exec = &model.Exec{
+			Generates: &fileset.Set{Include: []fileset.Pattern{fileset.Parse("/p", c.output)}},
+		}
 		x := newOutputIndex(resources)
 		if c.isLaterStage {
 			x.loops.consumers = map[model.Pos]map[model.Pos]bool{reader: {other: true}}

@@ -44,7 +44,8 @@ func (g *pairing) addPair(link entry.Link, names *names) {
 func (g *pairing) checkOpener(p *pair) {
 	opener, closer := &g.Resources[p.opener], &g.Resources[p.closer]
 	waiting, _ := opener.Spec.(*model.Waiting)
-	if isEnabled := opener.Off == nil && (waiting == nil || !waiting.Decides); isEnabled && closer.Off != nil && !closer.OffCause().IsUndecided {
+	if isEnabled := opener.Off == nil && (waiting == nil || !waiting.Decides); isEnabled && closer.Off != nil &&
+		!closer.OffCause().IsUndecided {
 		g.refuse(p, "its condition is false, so nothing would close "+opener.ID(), "give both commands the same when, or skip this one with onlyif")
 	}
 	property, has := g.NotForOpeners[p.opener]

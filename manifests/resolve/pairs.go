@@ -175,7 +175,9 @@ func (g *pairing) shareFacts(p *pair) {
 	case openerWaits:
 		own.Facts = append(own.Facts, closer.Facts...)
 	case opener.Off == nil:
-		opener.Spec = &model.Waiting{Facts: slices.Clone(closer.Facts), Surroundings: opener.Spec.About().Shown.Surroundings}
+		opener.Spec = &model.Waiting{
+			Facts: slices.Clone(closer.Facts), Surroundings: opener.Spec.About().Shown.Surroundings,
+		}
 		if opener.Guards != nil {
 			// The placeholder runs no guards. The load after the facts are read restores them.
 			opener.Guards.Inherited = nil

@@ -106,7 +106,9 @@ type outputReader struct {
 }
 
 func newOutputReader(r *model.Resource) *outputReader {
-	reader := &outputReader{Command: r.InputFiles(), resource: r, isListed: map[fileset.Pattern]bool{}, publishers: map[int]bool{}}
+	reader := &outputReader{
+		Command: r.InputFiles(), resource: r, isListed: map[fileset.Pattern]bool{}, publishers: map[int]bool{},
+	}
 	for _, p := range slices.Concat(reader.Inputs.Include, reader.Inputs.Exclude) {
 		reader.isListed[p] = true
 	}

@@ -69,8 +69,8 @@ func refuseRequiredSteps(in entry.Entries, names *names, sink *entry.Sink) {
 
 func hasSteps(r model.Resource) bool { return r.Steps() != nil }
 
-// listSteps fills in the ids of Exec.Steps, and adds the matches of a pattern to named, so that they are requested. Call it after
-// patterns are expanded.
+// listSteps fills in the ids of Exec.Steps, and adds the matches of a pattern to named, so that they are requested.
+// Call it after patterns are expanded.
 func listSteps(in entry.Entries, names *names, named requests) {
 	filled := map[int]int{} // the number of steps, by the index of their group
 	for _, links := range in.Links[model.ByRequire] {

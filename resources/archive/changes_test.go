@@ -64,7 +64,8 @@ func TestNewURLWithTheOldChecksumIsDownloadedOnce(t *testing.T) {
 			t.Helper()
 			s.takeRequests()
 			o := s.walk(engine.Apply, strings.Replace(one, "1.tar.gz", name, 1), place)
-			if got := s.takeRequests(); o.Status != status || !strings.Contains(o.Reason, reason) || len(got) != requests || len(o.Warnings()) > 0 {
+			if got := s.takeRequests(); o.Status != status || !strings.Contains(o.Reason, reason) ||
+				len(got) != requests || len(o.Warnings()) > 0 {
 				t.Errorf("%s, %s: %v: %s, warnings %q, requests %q", place, name, o.Status, o.Reason, o.Warnings(), got)
 			}
 		}

@@ -151,7 +151,8 @@ func TestReportDescribesADeclaredCommand(t *testing.T) {
 		{"a list is quoted for a shell", "command: [echo, a b]", "echo 'a b'", ""},
 		{"other exit codes than 0 are named", "command: diff a b, returns: [0, 1]", "diff a b", "expected 0, 1"},
 	} {
-		if about := w.load(oneExec(row.properties)).Manifest.Resources[0].Spec.About(); about.Shown.Command != row.command || about.Shown.Expects != row.expects {
+		about := w.load(oneExec(row.properties)).Manifest.Resources[0].Spec.About()
+		if about.Shown.Command != row.command || about.Shown.Expects != row.expects {
 			t.Errorf("%s: command %q, expects %q", row.name, about.Shown.Command, about.Shown.Expects)
 		}
 	}
@@ -182,8 +183,10 @@ func TestRollbackOfARealCommand(t *testing.T) {
 				_, err = step.Run(t.Context(), model.Stage{})
 			}
 			_, statErr := os.Stat(filepath.Join(w.dir, "made"))
-			if err != nil || d.Keep != row.keep || step.About().Shown.Command != row.shown || (statErr == nil) != row.isDamaged {
-				t.Errorf("error %v, keep %q, shown as %q, the file: %v", err, d.Keep, step.About().Shown.Command, statErr)
+			if err != nil || d.Keep != row.keep || step.About().Shown.Command != row.shown ||
+				(statErr == nil) != row.isDamaged {
+				t.Errorf("error %v, keep %q, shown as %q, the file: %v",
+					err, d.Keep, step.About().Shown.Command, statErr)
 			}
 		})
 	}
@@ -191,7 +194,8 @@ func TestRollbackOfARealCommand(t *testing.T) {
 
 func TestUndoFalseKeepsTheChange(t *testing.T) {
 	kept := newWorkdir(t).load(oneExec("undo: false")).Manifest.Resources[0]
-	if d, err := kept.Spec.Check(t.Context(), model.Ask{NeedsReversal: true}); err != nil || d.Reversal.Lasting != "it has undo: false" || !kept.Undo.Stays {
+	if d, err := kept.Spec.Check(t.Context(), model.Ask{NeedsReversal: true}); err != nil ||
+		d.Reversal.Lasting != "it has undo: false" || !kept.Undo.Stays {
 		t.Errorf("undo: false: %+v, %v", d.Reversal, err)
 	}
 }
@@ -203,7 +207,9 @@ func TestUndoAgainRefreshesTheCommandInARollback(t *testing.T) {
 		t.Fatal("undo: again: a rollback refreshes nothing")
 	}
 	step := resources.NewTable(w.world).Reversers[again.Reverser].Return(model.Return{UndoTarget: *again})
-	if d, err := step.Check(t.Context(), model.Ask{Refresh: model.PendingRefresh{Due: model.Yes, By: []string{"file#conf"}}}); err != nil || d.Reason != "refreshed by file#conf" {
+	if d, err := step.Check(t.Context(), model.Ask{
+		Refresh: model.PendingRefresh{Due: model.Yes, By: []string{"file#conf"}},
+	}); err != nil || d.Reason != "refreshed by file#conf" {
 		t.Errorf("undo: again: %+v, %v", d, err)
 	}
 }

@@ -33,7 +33,8 @@ func (i *inputs) makeRelativeToCwd(b *model.Body, item string) string {
 		return item
 	}
 	if !dirs.Contains(i.cwd) {
-		if isExcluded || inputfiles.IsPattern(dirs.MakeRelative(path)) { // the name of the checkout may contain wildcards
+		if isExcluded || inputfiles.IsPattern(dirs.MakeRelative(path)) {
+			// the name of the checkout may contain wildcards
 			return strings.TrimSuffix(item, path) + dirs.Replace(path, escapeWildcards)
 		}
 		return item

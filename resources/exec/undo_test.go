@@ -33,7 +33,8 @@ func TestCommandsWithoutAStepSayWhatLasts(t *testing.T) {
 		{map[string]model.Value{"undo": text("skip")}, "", false},
 		{map[string]model.Value{"unchanged": yes}, "", false},
 	} {
-		if r := reverse(t, row.values); r.Lasting != row.lasting || (r.Advice != "") != row.hasAdvice || r.Targets != nil {
+		if r := reverse(t, row.values); r.Lasting != row.lasting || (r.Advice != "") != row.hasAdvice ||
+			r.Targets != nil {
 			t.Errorf("%v: %+v", row.values, r)
 		}
 	}
@@ -66,7 +67,10 @@ func TestAnUndoRunsWithoutTheManifest(t *testing.T) {
 		stdin string
 	}{
 		{list("rm", "a b", "\xff"), model.Ask{}, []string{"rm", "a b", "\xff"}, ""},
-		{text("again"), model.Ask{Refresh: model.PendingRefresh{Due: model.Yes, By: []string{"file#a"}}}, []string{"make", "it"}, "input"},
+		{
+			text("again"), model.Ask{Refresh: model.PendingRefresh{Due: model.Yes, By: []string{"file#a"}}},
+			[]string{"make", "it"}, "input",
+		},
 		{text("again"), model.Ask{}, nil, ""},
 	} {
 		subject := reverse(t, map[string]model.Value{

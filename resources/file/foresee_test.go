@@ -131,7 +131,8 @@ func TestWhichFileResourcesAreIndependent(t *testing.T) {
 		{"not a source behind a declared symlink", []string{"f: source: l/a", "l: ensure: link, target: src"}, false, "DIR/l/a"},
 	} {
 		about := p.load(declareFiles(row.declarations...)).Resources[0].Spec.About()
-		if sources := strings.ReplaceAll(strings.Join(about.Files.Sources, " "), p.dir, "DIR"); about.Independent != row.isIndependent || sources != row.sources {
+		sources := strings.ReplaceAll(strings.Join(about.Files.Sources, " "), p.dir, "DIR")
+		if about.Independent != row.isIndependent || sources != row.sources {
 			t.Errorf("%s: independent: %v, sources %q", row.name, about.Independent, sources)
 		}
 	}

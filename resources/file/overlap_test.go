@@ -138,7 +138,9 @@ func TestRootRefusesToFollowTheSymlinkOfAnotherUser(t *testing.T) {
 					t.Fatal(err)
 				}
 			}
-			if _, err := p.check(declareFiles(row.declaration), model.Ask{Lookups: model.Lookups{Owner: p.ownedBy(nil)}}); (err != nil) != row.isRefused {
+			if _, err := p.check(declareFiles(row.declaration), model.Ask{
+				Lookups: model.Lookups{Owner: p.ownedBy(nil)},
+			}); (err != nil) != row.isRefused {
 				t.Errorf("error %v, want a refusal: %v", err, row.isRefused)
 			}
 		})

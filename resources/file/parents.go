@@ -85,8 +85,8 @@ func (f *file) mayCreateParents(c *comparison) bool {
 	return f.parents && c.path == f.path && c.action() == model.ActionCreate
 }
 
-// isPlannedByOther reports whether the plan has named dir as a new parent of another file. Ask.Planned.State cannot answer that,
-// because it is nil for a resource without dependencies.
+// isPlannedByOther reports whether the plan has named dir as a new parent of another file. Ask.Planned.State cannot
+// answer that, because it is nil for a resource without dependencies.
 func (f *file) isPlannedByOther(dir string) bool {
 	path, ok := f.w.plannedParents.Load(dir)
 	return ok && path != f.path

@@ -107,7 +107,8 @@ func (p *purger) Check(ctx context.Context, ask model.Ask) (model.Decision, erro
 		}
 	}
 	for _, manifest := range slices.Sorted(maps.Keys(s.leftTo)) { // the other manifest may be this one under a previous name
-		d.Note(fmt.Sprintf("purge leaves %s: declared in the last apply of %s", model.ListPaths(s.leftTo[manifest]), manifest))
+		d.Note(fmt.Sprintf("purge leaves %s: declared in the last apply of %s",
+			model.ListPaths(s.leftTo[manifest]), manifest))
 	}
 	if s.hasEmptySource {
 		d.Note("purge leaves the copies, because " + p.dir.source + " is empty; --prune confirms their removal")
@@ -302,7 +303,10 @@ func (s *search) add(path string, isDir bool) {
 // describe returns the decision to remove the entries. The diff shows only names, because an undeclared file may contain a
 // secret that settle cannot redact.
 func (s *search) describe() model.Decision {
-	d := model.Decision{Act: true, Action: model.ActionChange, Reason: "not declared: " + model.ListPaths(s.names), Messages: model.NewMessages(s.warnings, nil)}
+	d := model.Decision{
+		Act: true, Action: model.ActionChange, Reason: "not declared: " + model.ListPaths(s.names),
+		Messages: model.NewMessages(s.warnings, nil),
+	}
 	d.Diff = fmt.Sprintf("--- %s/\n+++ %s/\n-%s\n", s.path, s.path, strings.Join(s.names, "\n-"))
 	for _, path := range s.entries {
 		d.Causes = append(d.Causes, model.Cause{Kind: model.CauseUnwanted, Object: model.PathObject(path)})

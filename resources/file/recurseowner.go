@@ -77,7 +77,8 @@ func (t *treeAttribute) Check(ctx context.Context, ask model.Ask) (model.Decisio
 	search, ok, err := t.prepare(ask.Planned.State)
 	if !ok {
 		if have, _ := t.dir.w.Disk.Look(t.dir.path); have.Kind == disk.Link { // the directory's own Check reports any error
-			d.Note(fmt.Sprintf("recurse_%s does not follow the link %s; declare the directory that it leads to", t.name, t.dir.path))
+			d.Note(fmt.Sprintf("recurse_%s does not follow the link %s; declare the directory that it leads to",
+				t.name, t.dir.path))
 		}
 		return d, err
 	}
@@ -108,13 +109,16 @@ func (t *treeAttribute) noteFindings(d *model.Decision, found strays) {
 			model.ListPaths(found.shared)+"; replace them with copies, or set their "+t.name+" by hand")
 	}
 	if len(found.checkouts) > 0 {
-		d.Note("recurse_owner leaves a declared checkout to its resource; set user there: " + model.ListPaths(found.checkouts))
+		d.Note("recurse_owner leaves a declared checkout to its resource; set user there: " +
+			model.ListPaths(found.checkouts))
 	}
 	if len(found.tracked) > 0 {
-		d.Note("recurse_mode leaves files of a declared checkout, because git tracks their execute bit; write X instead of x: " + model.ListPaths(found.tracked))
+		d.Note("recurse_mode leaves files of a declared checkout, because git tracks their execute bit; " +
+			"write X instead of x: " + model.ListPaths(found.tracked))
 	}
 	if len(found.exposed) > 0 {
-		d.Warn("recurse_mode lets everyone read files that were private; declare those with a secret as files of their own: " + model.ListPaths(found.exposed))
+		d.Warn("recurse_mode lets everyone read files that were private; " +
+			"declare those with a secret as files of their own: " + model.ListPaths(found.exposed))
 	}
 }
 

@@ -63,7 +63,9 @@ func TestEntriesThatARecursiveAttributeChanges(t *testing.T) {
 	} {
 		t.Run(row.name, func(t *testing.T) {
 			p := newPlayground(t, row.entries)
-			p.expect(p.describeBelow(p.check(declareFiles(row.declarations...), model.Ask{Lookups: model.Lookups{Owner: p.ownedBy(row.owners)}})), row.want)
+			p.expect(p.describeBelow(p.check(declareFiles(row.declarations...), model.Ask{
+				Lookups: model.Lookups{Owner: p.ownedBy(row.owners)},
+			})), row.want)
 		})
 	}
 }

@@ -81,7 +81,9 @@ func KeepSecretMarks(whole *model.Manifest, memory *model.Memory, dropped []mode
 	if len(dropped) == 0 {
 		return nil
 	}
-	hasDisabled := slices.ContainsFunc(whole.Resources, func(r model.Resource) bool { return r.Type == "file" && r.Off != nil })
+	hasDisabled := slices.ContainsFunc(whole.Resources, func(r model.Resource) bool {
+		return r.Type == "file" && r.Off != nil
+	})
 	isLeftBehind := map[string]bool{}
 	for _, c := range memory.Creations {
 		isLeftBehind[c.ID] = true

@@ -133,7 +133,9 @@ func TestDiffHidesASecretThatAFileHeldBefore(t *testing.T) {
 		t.Fatalf("%+v, %v", found, err)
 	}
 	p.world.Redact = nil
-	if d, err := p.check(declareFiles("f: content: public"), model.Ask{Last: model.LastRun{State: found.LastState}}); err != nil || !d.Act || strings.Contains(d.Diff, "hunter2") {
+	if d, err := p.check(declareFiles("f: content: public"), model.Ask{
+		Last: model.LastRun{State: found.LastState},
+	}); err != nil || !d.Act || strings.Contains(d.Diff, "hunter2") {
 		t.Errorf("diff %q, error %v", d.Diff, err)
 	}
 }

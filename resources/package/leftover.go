@@ -76,7 +76,8 @@ func (l leftover) describeRest(ctx context.Context, m Manager, d *model.Decision
 		orphans, _ := m.ListOrphans(ctx, names[0])
 		orphans = slices.DeleteFunc(orphans, func(name string) bool { _, leaves := l.machine.leaving.Load(name); return leaves })
 		if names = append(names, orphans...); len(orphans) > 0 {
-			d.Note("its dependencies stay installed, with any services that they run: " + model.ListPaths(orphans) + "; apt-get autoremove removes them")
+			d.Note("its dependencies stay installed, with any services that they run: " + model.ListPaths(orphans) +
+				"; apt-get autoremove removes them")
 		}
 	}
 	if m.ListFiles == nil {

@@ -24,7 +24,10 @@ const (
 // addSubject adds the given parts of a package to the decision's undo targets.
 func (c *checking) addSubject(name string, parts ...string) {
 	for _, part := range parts {
-		s := model.UndoTarget{Object: model.PackageObject(name), Part: part, Reverser: ReverserName, Detail: c.r.origin(c.m), IsGate: kit.CanCloseLogin(name)}
+		s := model.UndoTarget{
+			Object: model.PackageObject(name), Part: part, Reverser: ReverserName, Detail: c.r.origin(c.m),
+			IsGate: kit.CanCloseLogin(name),
+		}
 		if !slices.Contains(c.d.Reversal.Targets, s) {
 			c.d.Reversal.Targets = append(c.d.Reversal.Targets, s)
 		}

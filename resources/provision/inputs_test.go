@@ -73,7 +73,8 @@ func TestDenyListStopsACertificateRequest(t *testing.T) {
 	for name, pattern := range map[string]string{"a plain expression": `^node1\.`, "an expression between slashes, as in Choria": `/^node1\./`} {
 		t.Run(name, func(t *testing.T) {
 			server, _ := newSite(t).loadSpecs("features: [pki]\ncert_deny_list: ['"+pattern+"']", resources.World{})
-			if _, err := provision.Prepare(t.Context(), &model.Resource{Spec: server}); err == nil || !strings.Contains(err.Error(), "no certificate is requested") {
+			if _, err := provision.Prepare(t.Context(), &model.Resource{Spec: server}); err == nil ||
+				!strings.Contains(err.Error(), "no certificate is requested") {
 				t.Errorf("error %v", err)
 			}
 		})

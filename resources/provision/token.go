@@ -87,7 +87,8 @@ func (s *server) noteTokens(d *model.Decision) {
 	d.NoteOnce(expiries...)
 	hasInventory := s.inventory != nil || s.inventoryFile != "" || len(s.inventoryCommand) > 0
 	if facts := peekClaims(token).FactsFile; facts != "" && !hasInventory {
-		d.Note(fmt.Sprintf("the provisioning token names the facts in %q, but the helper gets settle's facts; set inventory_file to that file", facts))
+		d.Note(fmt.Sprintf("the provisioning token names the facts in %q, but the helper gets settle's facts; "+
+			"set inventory_file to that file", facts))
 	}
 }
 

@@ -46,7 +46,9 @@ func (d *declaration) subject(part string, seen detail) model.UndoTarget {
 
 // listSwitches returns the value of model.Rollback.Switches.
 func (d *declaration) listSwitches() []model.UndoTarget {
-	return []model.UndoTarget{d.subject(partStarted, detail{IsWatched: true}), d.subject(partEnabled, detail{IsWatched: true})}
+	return []model.UndoTarget{
+		d.subject(partStarted, detail{IsWatched: true}), d.subject(partEnabled, detail{IsWatched: true}),
+	}
 }
 
 // reversal returns the undo targets for applying w to a unit in state u. If the steps are not known yet, it returns a

@@ -46,7 +46,9 @@ func TestWhichSumsOfInputsChange(t *testing.T) {
 			t.Parallel()
 			top := t.TempDir()
 			reads := []model.ReadPath{{Path: filepath.Join(top, c.pattern), By: model.ByInputs}}
-			m := &model.Manifest{Dir: filepath.Join(top, "deploy"), Resources: []model.Resource{{Objects: model.Objects{Reads: reads}}}}
+			m := &model.Manifest{
+				Dir: filepath.Join(top, "deploy"), Resources: []model.Resource{{Objects: model.Objects{Reads: reads}}},
+			}
 			sumAfter := func(script string) checkout.InputSums {
 				cmd := exec.Command("sh", "-ec", script)
 				cmd.Dir = top

@@ -123,7 +123,8 @@ func mayCreateUser(r *model.Resource, name string) bool {
 		return true
 	}
 	creates := func(c model.Claim) bool {
-		return c.Object == model.UserObject(name) && (c.Relation == model.ClaimOwns || c.Relation == model.ClaimProvides)
+		return c.Object == model.UserObject(name) &&
+			(c.Relation == model.ClaimOwns || c.Relation == model.ClaimProvides)
 	}
 	return r.Off == nil && slices.ContainsFunc(r.Objects.Claims, creates)
 }

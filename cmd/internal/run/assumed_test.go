@@ -105,7 +105,8 @@ func TestAUsualFactSavesTheSecondLoad(t *testing.T) {
 			l, isLoadedOnce := c.prepare(t, t.TempDir())
 			got := ""
 			for _, r := range l.Whole.Resources {
-				if len(r.Origin.Instances) > 0 && len(r.Objects.Claims) > 0 && strings.Contains(r.Objects.Claims[0].Name, "config-") {
+				if len(r.Origin.Instances) > 0 && len(r.Objects.Claims) > 0 &&
+					strings.Contains(r.Objects.Claims[0].Name, "config-") {
 					got = filepath.Base(r.Objects.Claims[0].Name)
 				}
 			}

@@ -48,7 +48,8 @@ func mayCreate(dir string, changed, trees []string) bool {
 }
 
 func lacksDeclaredDir(about model.About) bool {
-	if about.Shown.Surroundings.Cwd == "" || about.Shown.Cwd == "" { // Cwd is unknown while the command waits for a fact
+	if about.Shown.Surroundings.Cwd == "" || about.Shown.Cwd == "" {
+		// Cwd is unknown while the command waits for a fact
 		return false
 	}
 	_, err := os.Stat(about.Shown.Cwd)

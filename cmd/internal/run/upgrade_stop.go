@@ -57,7 +57,8 @@ func (u upgrade) decide() upgradeStep {
 // isPlainResource reports whether r is a command, a `provision` or a file without Jinja, outside of any role. A local run of
 // such resources is not stopped, because few of the changed rules concern it.
 func isPlainResource(r *model.Resource) bool {
-	return slices.Contains([]string{"exec", "provision", "file"}, r.Type) && len(r.Origin.Instances) == 0 && !r.Origin.HasJinja
+	return slices.Contains([]string{"exec", "provision", "file"}, r.Type) && len(r.Origin.Instances) == 0 &&
+		!r.Origin.HasJinja
 }
 
 // olderVersion matches the versions of settle up to 0.11. The earliest saved plans have no version.

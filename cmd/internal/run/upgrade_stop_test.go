@@ -39,8 +39,14 @@ func TestPlainResources(t *testing.T) {
 		{"a command", model.Resource{Ref: model.Ref{Type: "exec"}}, true},
 		{"a provision", model.Resource{Ref: model.Ref{Type: "provision"}}, true},
 		{"a file", model.Resource{Ref: model.Ref{Type: "file"}}, true},
-		{"a file from Jinja", model.Resource{Ref: model.Ref{Type: "file"}, Origin: model.Origin{HasJinja: true}}, false},
-		{"a command of a role", model.Resource{Ref: model.Ref{Type: "exec"}, Origin: model.Origin{Instances: []string{"app#shop"}}}, false},
+		{
+			"a file from Jinja", model.Resource{Ref: model.Ref{Type: "file"}, Origin: model.Origin{HasJinja: true}},
+			false,
+		},
+		{
+			"a command of a role",
+			model.Resource{Ref: model.Ref{Type: "exec"}, Origin: model.Origin{Instances: []string{"app#shop"}}}, false,
+		},
 		{"a user", model.Resource{Ref: model.Ref{Type: "user"}}, false},
 	} {
 		if got := isPlainResource(&c.resource); got != c.want {

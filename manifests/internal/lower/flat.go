@@ -27,7 +27,10 @@ func Flatten(in *entry.Entries) []model.Body {
 	for _, body := range in.Bodies {
 		n := index[body.Ref.String()]
 		r := &in.Resources[n]
-		if slices.ContainsFunc(r.Origin.Instances, func(id string) bool { _, runs := index[id]; return runs && strings.HasPrefix(r.Name, id+"/") }) {
+		if slices.ContainsFunc(r.Origin.Instances, func(id string) bool {
+			_, runs := index[id]
+			return runs && strings.HasPrefix(r.Name, id+"/")
+		}) {
 			continue
 		}
 		for _, property := range append(entry.LinkProperties[:], entry.RestartOn) {

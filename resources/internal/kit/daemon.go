@@ -13,11 +13,13 @@ var gateSoftware = model.Pattern(`^(openssh|sshd?|dropbear|sudo|pam|libpam|sssd|
 // CanCloseLogin reports whether changing the named service or package could lock users out.
 func CanCloseLogin(name string) bool { return gateSoftware().MatchString(name) }
 
-// PartDaemon is the UndoTarget.Part for a service that may stop when its package is removed. Undo restarts the service if it
-// was running, and never stops it.
+// PartDaemon is the UndoTarget.Part for a service that may stop when its package is removed. Undo restarts the service
+// if it was running, and never stops it.
 const PartDaemon = "daemon"
 
 // UnitSubject returns the undo target for one aspect of a service, such as PartDaemon.
 func UnitSubject(unit, part string) model.UndoTarget {
-	return model.UndoTarget{Object: model.UnitObject(unit), Part: part, Reverser: UnitReverser, IsGate: CanCloseLogin(unit)}
+	return model.UndoTarget{
+		Object: model.UnitObject(unit), Part: part, Reverser: UnitReverser, IsGate: CanCloseLogin(unit),
+	}
 }

@@ -121,7 +121,8 @@ func (r *pathReturn) Check(_ context.Context, ask model.Ask) (model.Decision, er
 	}
 	c.Leaves = []model.Outcome{{Object: r.Object, Absent: r.Former.IsAbsent, Directory: r.was.Kind == disk.Directory}}
 	if _, isSettled := r.was.resolve(p.State, false); !isSettled && !r.Former.IsAbsent {
-		c.Note("its owner or group has lost its id; unless this undo brings that back, " + r.Name + " goes to the account of that name, or else to root")
+		c.Note("its owner or group has lost its id; unless this undo brings that back, " + r.Name +
+			" goes to the account of that name, or else to root")
 	}
 	return c.Decision, nil
 }
@@ -324,7 +325,8 @@ func (r *pathReturn) give(path string, was rights, have disk.State, effect *mode
 	earlier := effect.Finally
 	effect.Finally = func() string {
 		last, _ := was.resolve(have, true)
-		if found, err := r.env.lookAt(model.UndoTarget{Object: model.PathObject(path)}); err == nil && found.IsOwnedBy(&now.UID, &now.GID) {
+		if found, err := r.env.lookAt(model.UndoTarget{Object: model.PathObject(path)}); err == nil &&
+			found.IsOwnedBy(&now.UID, &now.GID) {
 			_ = r.env.Disk.Adjust(path, &last.Mode, &last.UID, &last.GID) // the step just set owner and mode, so this is permitted
 		}
 		if earlier != nil {

@@ -25,7 +25,9 @@ func (c *Change) NeedsReversal() bool { return c.ask.NeedsReversal && c.Action !
 
 // Describe rereads the accounts, and returns the result of find as an undo snapshot. find returns nil for an absent
 // account.
-func Describe[T any](ctx context.Context, db *Database, names Names, find func(*Table) (*T, error)) (model.Snapshot, error) {
+func Describe[T any](
+	ctx context.Context, db *Database, names Names, find func(*Table) (*T, error),
+) (model.Snapshot, error) {
 	db.changing.Lock()
 	defer db.changing.Unlock()
 	db.forget()
@@ -42,15 +44,18 @@ func Describe[T any](ctx context.Context, db *Database, names Names, find func(*
 }
 
 // Return returns the undo step for an account, which decodes the snapshot and passes it to decide.
-func Return[T any](db *Database, r model.Return, names Names, decide func(*T, *Table, *model.PlannedState, *Change) error) model.Spec {
-	return (&Spec{DB: db, Account: r.Object, Names: names, Decide: func(t *Table, ahead *model.PlannedState, c *Change) error {
+func Return[T any](
+	db *Database, r model.Return, names Names, decide func(*T, *Table, *model.PlannedState, *Change) error,
+) model.Spec {
+	compare := func(t *Table, ahead *model.PlannedState, c *Change) error {
 		var former T
 		err := json.Unmarshal(r.Former.State, &former)
 		if err != nil {
 			return fmt.Errorf("read the undo snapshot of %s: %w", r.Object, err)
 		}
 		return decide(&former, t, ahead, c)
-	}}).Drive()
+	}
+	return (&Spec{DB: db, Account: r.Object, Names: names, Decide: compare}).Drive()
 }
 
 // Leave cancels the change, and records the reason why the account is kept as it is.

@@ -75,7 +75,10 @@ func (r *resource) reverse(c *change, have state, ask model.Ask) *model.Reversal
 	s.HasSecret = have.isPresent() && r.replacesSecret(c, former.Values)
 	r.markRevoked(&s, c, have, former)
 	if c.lost != "" {
-		return &model.Reversal{Targets: []model.UndoTarget{s}, Lasting: "it " + c.lost, Advice: "settle restore brings back the files that a change loses"}
+		return &model.Reversal{
+			Targets: []model.UndoTarget{s}, Lasting: "it " + c.lost,
+			Advice: "settle restore brings back the files that a change loses",
+		}
 	}
 	return &model.Reversal{Targets: []model.UndoTarget{s}, Remainder: r.join(have[saysStays]), Goal: r.sumGoal(c, have)}
 }

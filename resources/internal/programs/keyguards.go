@@ -180,7 +180,9 @@ func (r *resource) nameRevoked(c *kit.Change) {
 func (r *resource) noteOtherHosts(c *kit.Change) {
 	for _, key := range r.listKeys() {
 		if len(key.listHosts()) > 1 && c.Action == model.ActionCreate {
-			r.addNotes(&c.Messages, nil, fmt.Sprintf("of the names %s, only %s gets the key: declare each name that ssh connects to", key.hosts, r.textOf("host")))
+			r.addNotes(&c.Messages, nil,
+				fmt.Sprintf("of the names %s, only %s gets the key: declare each name that ssh connects to",
+					key.hosts, r.textOf("host")))
 		}
 	}
 }

@@ -177,7 +177,9 @@ func (k *kind) decode(b *model.Body, in program.Instance) model.Spec {
 		k.decoded[r.id] = r
 	}
 	if k.Undo && k.Refresh && !r.Absent {
-		b.Undo.Refresh = &model.UndoTarget{Object: r.object, Part: model.PartRefresh, Reverser: Reverser, Detail: r.encode("")}
+		b.Undo.Refresh = &model.UndoTarget{
+			Object: r.object, Part: model.PartRefresh, Reverser: Reverser, Detail: r.encode(""),
+		}
 	}
 	return r.makeSpec()
 }

@@ -192,7 +192,8 @@ func (r *repository) listTargets(ask model.Ask, s state) *model.Reversal {
 		hasSecret := f.Path == s.source.Path && (r.sensitive || r.Redact.Redact(f.Text+f.wanted) != f.Text+f.wanted)
 		switch {
 		case isFetched || f.isDue() && f.wanted != "":
-			all.Targets = append(all.Targets, kit.Writer{Env: r.Env, Parents: true}.Reversal(ask, f.File, hasSecret).Targets...)
+			all.Targets = append(all.Targets,
+				kit.Writer{Env: r.Env, Parents: true}.Reversal(ask, f.File, hasSecret).Targets...)
 		case f.isDue():
 			subject := kit.PathSubject(f.Path)
 			subject.HasSecret = hasSecret || f.Path == s.source.Path && strings.Contains(f.Text, "@") // the old URL may have a password that the manifest no longer lists

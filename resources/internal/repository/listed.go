@@ -155,7 +155,8 @@ func (r *listed) Check(_ context.Context, ask model.Ask) (model.Decision, error)
 			d.Leaves = append(d.Leaves, f.Leave(f.wanted)...)
 		}
 		if ask.NeedsReversal {
-			d.Reversal.Targets = append(d.Reversal.Targets, kit.Writer{Env: r.Env}.Reversal(ask, f.File, strings.Contains(f.Text, "@")).Targets...)
+			d.Reversal.Targets = append(d.Reversal.Targets,
+				kit.Writer{Env: r.Env}.Reversal(ask, f.File, strings.Contains(f.Text, "@")).Targets...)
 		}
 	}
 	if err := r.NeedRoot("changing repositories"); err != nil {

@@ -77,7 +77,8 @@ func (s *survey) explainLeft(f *finding, o model.Object) string {
 	if s.cover.left[o] == "" || s.isNamed(f.ID) {
 		return ""
 	}
-	return s.cover.left[o] + " has left the manifest, and is still there: to keep it, run " + posix.Join([]string{"settle", "capture", f.ID})
+	return s.cover.left[o] + " has left the manifest, and is still there: to keep it, run " +
+		posix.Join([]string{"settle", "capture", f.ID})
 }
 
 // addProject excludes the project's files from the scan. It excludes all of dir, unless dir is a home or system directory.

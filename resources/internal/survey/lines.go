@@ -109,7 +109,9 @@ func (s *survey) declareLine(found *finding, l textedit.Derived) {
 
 // isTaken reports whether the manifest already has a resource named ref.
 func (s *survey) isTaken(ref model.Ref) bool {
-	return s.ask.Manifest != nil && slices.ContainsFunc(s.ask.Manifest.Resources, func(r model.Resource) bool { return r.Ref == ref && r.Off == nil })
+	return s.ask.Manifest != nil && slices.ContainsFunc(s.ask.Manifest.Resources, func(r model.Resource) bool {
+		return r.Ref == ref && r.Off == nil
+	})
 }
 
 // hasLine reports whether a declared resource writes, replaces or removes this line of the file.
@@ -142,7 +144,8 @@ func (s *survey) coversLines(ctx context.Context, found *finding) bool {
 	}
 	found.isPart, found.Reason = true, model.CountNoun(count, "line")+" beside the declared ones"
 	found.obstacle = cmp.Or(s.explainLostLine(name, string(found.file.content)),
-		"its other lines cannot be declared one by one: take its lines and blocks out of the manifest, also from subscribe, and run "+posix.Join([]string{"settle", "capture", name}))
+		"its other lines cannot be declared one by one: take its lines and blocks out of the manifest, "+
+			"also from subscribe, and run "+posix.Join([]string{"settle", "capture", name}))
 	return count == 0
 }
 

@@ -32,7 +32,8 @@ func (c *comparison) checkAccess(home string) {
 		return
 	}
 	if server.Excludes != "" { // only a note: a later resource may allow the user
-		c.Note(fmt.Sprintf("no key opens the account while %s in sshd_config keeps %s out, unless this run changes that", server.Excludes, c.name))
+		c.Note(fmt.Sprintf("no key opens the account while %s in sshd_config keeps %s out, "+
+			"unless this run changes that", server.Excludes, c.name))
 	}
 	if slices.Contains(files, own) {
 		if fault := c.findFaultOfHome(home, server); fault != "" {

@@ -128,7 +128,9 @@ func (c *comparison) addHome(home string, s keyState, isRemoved bool) {
 		}
 	}
 	if c.keyPair != "" && isWritten(c.pairPath(home)) {
-		c.Reversal.Targets = append(c.Reversal.Targets, model.UndoTarget{Object: model.PathObject(c.pairPath(home)), Part: partPair, Reverser: model.ObjectUser})
+		c.Reversal.Targets = append(c.Reversal.Targets, model.UndoTarget{
+			Object: model.PathObject(c.pairPath(home)), Part: partPair, Reverser: model.ObjectUser,
+		})
 	}
 }
 
@@ -191,8 +193,9 @@ func (k *movedKeys) Check(ctx context.Context, ask model.Ask) (model.Decision, e
 
 // keep returns an undo step that changes nothing and reports reason.
 func keep(db *passwd.Database, r model.Return, reason string) model.Spec {
-	return (&passwd.Spec{DB: db, Account: r.Object, Decide: func(_ *passwd.Table, _ *model.PlannedState, c *passwd.Change) error {
+	decide := func(_ *passwd.Table, _ *model.PlannedState, c *passwd.Change) error {
 		c.Leave(reason)
 		return nil
-	}}).Drive()
+	}
+	return (&passwd.Spec{DB: db, Account: r.Object, Decide: decide}).Drive()
 }

@@ -15,7 +15,10 @@ func declareSubscribers(words string) *model.Manifest {
 	m := &model.Manifest{Resources: []model.Resource{{Ref: model.Ref{Type: "file", Name: "conf"}}, {Ref: model.Ref{Type: "file", Name: "cert"}}}}
 	for word := range strings.FieldsSeq(words) {
 		options := strings.Split(word, ":")
-		r := model.Resource{Ref: model.Ref{Type: "exec", Name: options[0]}, Edges: model.Edges{Upstream: []model.Edge{{On: 0, Refresh: true}}}}
+		r := model.Resource{
+			Ref:   model.Ref{Type: "exec", Name: options[0]},
+			Edges: model.Edges{Upstream: []model.Edge{{On: 0, Refresh: true}}},
+		}
 		r.Exec = &model.Exec{IsRefreshOnly: !slices.Contains(options, "plain")}
 		switch options[len(options)-1] {
 		case "cert":

@@ -66,7 +66,8 @@ func (d *Dialer) explainStart(c *conn, err error, doing string, login hosts.Logi
 	case strings.Contains(failure.Said, "is not allowed to execute"):
 		failure.Message, failure.Said = doing+": sudoers does not allow this user to run sh as root", ""
 		failure.isDeniedBySudoers = true
-	case d.PasswordFor(login) == nil && strings.HasPrefix(model.LastLine(failure.Said), "sudo") && strings.Contains(model.LastLine(failure.Said), "required"):
+	case d.PasswordFor(login) == nil && strings.HasPrefix(model.LastLine(failure.Said), "sudo") &&
+		strings.Contains(model.LastLine(failure.Said), "required"):
 		failure.Message += "; use --ask-sudo"
 	}
 	return failure

@@ -264,7 +264,8 @@ func (s *Site) listPruningTypes() (folders []string) {
 // IsGenerated reports whether a command has the local file or directory under `generates`. in.Manifest must not be nil.
 func (in *Inspection) IsGenerated(path string) bool {
 	for n := range in.Manifest.Resources {
-		if outputs := in.Manifest.Resources[n].Generates(); outputs.Contains(elsewhere+path, false) || outputs.Contains(elsewhere+path, true) {
+		if outputs := in.Manifest.Resources[n].Generates(); outputs.Contains(elsewhere+path, false) ||
+			outputs.Contains(elsewhere+path, true) {
 			return true
 		}
 	}

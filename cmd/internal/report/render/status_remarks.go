@@ -116,7 +116,8 @@ func remarkOnRunning(h *health.Status) string {
 	if h.Running == nil {
 		return ""
 	}
-	return fmt.Sprintf("an apply is running (%s, started %s)", nameStarter(h.Running), model.DescribeAge(h.Time.Sub(h.Running.Started)))
+	return fmt.Sprintf("an apply is running (%s, started %s)",
+		nameStarter(h.Running), model.DescribeAge(h.Time.Sub(h.Running.Started)))
 }
 
 func remarkOnPause(h *health.Status) string {

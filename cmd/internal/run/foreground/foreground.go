@@ -10,8 +10,8 @@ import (
 	"github.com/settle-cm/settle/providers/proc"
 )
 
-// OfferTerminal wraps act so that each command can read the terminal, unless its id is in excluded. While settle runs in
-// the background, no command gets the terminal, because a read would stop settle.
+// OfferTerminal wraps act so that each command can read the terminal, unless its id is in excluded. While settle runs
+// in the background, no command gets the terminal, because a read would stop settle.
 func OfferTerminal(act engine.Act, excluded map[string]bool) engine.Act {
 	return func(ctx context.Context, t engine.Node) (model.Result, engine.Rest) {
 		o, rest := act(ctx, t)

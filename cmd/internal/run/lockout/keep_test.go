@@ -11,7 +11,10 @@ import (
 )
 
 func changeGate(path, account string) undo.Change {
-	return undo.Change{Subject: model.UndoTarget{Object: model.PathObject(path), IsGate: true, Account: account}, Owners: []string{"file#it"}}
+	return undo.Change{
+		Subject: model.UndoTarget{Object: model.PathObject(path), IsGate: true, Account: account},
+		Owners:  []string{"file#it"},
+	}
 }
 
 var (
@@ -20,7 +23,9 @@ var (
 	sudoers   = changeGate("/etc/sudoers.d/ana", "")
 	keysOfAna = changeGate("/home/ana/.ssh/authorized_keys", "ana")
 	motd      = undo.Change{Subject: model.UndoTarget{Object: model.PathObject("/etc/motd")}}
-	command   = undo.Change{Subject: model.UndoTarget{Object: model.Object{Kind: model.ObjectCommand, Name: "exec#it"}, IsGate: true}}
+	command   = undo.Change{
+		Subject: model.UndoTarget{Object: model.Object{Kind: model.ObjectCommand, Name: "exec#it"}, IsGate: true},
+	}
 )
 
 func TestWhatAnAutomaticUndoKeeps(t *testing.T) {
@@ -72,7 +77,9 @@ func TestWhatCountsAsAccess(t *testing.T) {
 		return c
 	}
 	object := func(kind, name string, wasAbsent bool) undo.Change {
-		return undo.Change{Subject: model.UndoTarget{Object: model.Object{Kind: kind, Name: name}, IsGate: true}, WasAbsent: wasAbsent}
+		return undo.Change{
+			Subject: model.UndoTarget{Object: model.Object{Kind: kind, Name: name}, IsGate: true}, WasAbsent: wasAbsent,
+		}
 	}
 	for _, c := range []struct {
 		name   string

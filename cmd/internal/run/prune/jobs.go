@@ -53,7 +53,9 @@ func (p *Records) findCheckoutBeside(c *model.Creation) string {
 		if err != nil || here == c.Name {
 			continue
 		}
-		if slices.ContainsFunc(resource.Objects.Claims, func(claim model.Claim) bool { return disk.IsWithin(claim.Name, here) }) {
+		if slices.ContainsFunc(resource.Objects.Claims, func(claim model.Claim) bool {
+			return disk.IsWithin(claim.Name, here)
+		}) {
 			return manifest
 		}
 	}

@@ -44,7 +44,10 @@ func TestWhatAPurgeSpares(t *testing.T) {
 		{name: "a resource that is off by a declared fact", declared: declared{using(off(same, "host.a"), "host.a")}, want: "file#old"},
 		{name: "an archive unpacks into the directory", declared: declared{tree("archive#a", "/srv")}, want: "archive#a"},
 		{name: "an archive unpacks into the target of the directory", declared: declared{tree("archive#a", "/opt")}, run: changes{linked("/srv", "/opt/a")}, want: "archive#a"},
-		{name: "the directory is the home of a user, who declares no entries", declared: declared{user("ann", claim(model.ClaimProvides, at("/srv"), model.Whole))}},
+		{
+			name:     "the directory is the home of a user, who declares no entries",
+			declared: declared{user("ann", claim(model.ClaimProvides, at("/srv"), model.Whole))},
+		},
 		{name: "a tree of the asking type, which knows its own entries", declared: declared{tree("file#tree", "/srv")}},
 		{name: "a tree of another manifest", run: changes{beside(tree("file#tree", "/srv"))}, want: "the manifest other"},
 	} {

@@ -83,7 +83,8 @@ func TestReviewOfFiles(t *testing.T) {
 		},
 		{
 			name:     "another type that may create the path does not own it",
-			declared: declared{user("ann", claim(model.ClaimProvides, at("/srv/old"), model.Whole))}, recorded: recorded{old}, writes: leaves, left: "/srv/old",
+			declared: declared{user("ann", claim(model.ClaimProvides, at("/srv/old"), model.Whole))},
+			recorded: recorded{old}, writes: leaves, left: "/srv/old",
 		},
 		{
 			name:     "a user still owns the group that it has brought along",
@@ -137,7 +138,9 @@ func TestReviewOfCopiesAndLines(t *testing.T) {
 		{name: "the source still has the copy", declared: declared{tree("file#tree", "/srv/t", "/srv/t/sub/a")}, recorded: recorded{copied}},
 		{
 			name: "a tree is a directory, and its copy is not in its way", recorded: recorded{copied},
-			declared: declared{with(tree("file#tree", "/srv/t", "/srv/t/sub/a"), func(r *model.Resource) { r.Path = &model.Path{IsDirectory: true} })},
+			declared: declared{with(tree("file#tree", "/srv/t", "/srv/t/sub/a"), func(r *model.Resource) {
+				r.Path = &model.Path{IsDirectory: true}
+			})},
 		},
 		{name: "the directory of a tree is no copy", declared: declared{tree("file#tree", "/srv/t")}, recorded: recorded{madeDirectory("tree", "/srv/t")}},
 		{name: "the source has lost the copy", declared: declared{tree("file#tree", "/srv/t")}, recorded: recorded{copied}, writes: copyLeaves, left: "/srv/t/sub/a"},

@@ -17,7 +17,9 @@ func IsCommandOrService(r *model.Resource) bool {
 
 // OwnsKind reports whether r owns or provides an object of the given kind.
 func OwnsKind(r *model.Resource, kind string) bool {
-	return slices.ContainsFunc(r.Objects.Claims, func(c model.Claim) bool { return c.Kind == kind && c.Relation != model.ClaimNeeds })
+	return slices.ContainsFunc(r.Objects.Claims, func(c model.Claim) bool {
+		return c.Kind == kind && c.Relation != model.ClaimNeeds
+	})
 }
 
 // listDependents maps each resource id to the commands and services that require it.

@@ -274,8 +274,10 @@ func TestStaysWhileItIsNeeded(t *testing.T) {
 			want: prune.NeededForHome, id: "file#rc", text: "file#rc still needs it",
 		},
 		{
-			name:     "an owned leaver whose script is still declared",
-			declared: declared{resource("file#job", claim(model.ClaimOwns, at("/opt/job"), model.PartAttributes), ofAnn)}, recorded: recorded{owned(found(ann))},
+			name: "an owned leaver whose script is still declared",
+			declared: declared{
+				resource("file#job", claim(model.ClaimOwns, at("/opt/job"), model.PartAttributes), ofAnn),
+			}, recorded: recorded{owned(found(ann))},
 			want: prune.NeededForHome, id: "file#job", text: "file#job still needs it",
 		},
 		{
@@ -336,7 +338,9 @@ func TestStaysWhileItIsNeeded(t *testing.T) {
 		},
 		{
 			name: "a link stays for a path below it that a resource with parents only reads", recorded: recorded{old}, run: changes{linked("/srv/old", "/data")},
-			declared: declared{with(withParents, func(r *model.Resource) { r.Objects.Claims = []model.Claim{needs(at("/srv/old/new"))} })}, want: prune.Needed,
+			declared: declared{with(withParents, func(r *model.Resource) {
+				r.Objects.Claims = []model.Claim{needs(at("/srv/old/new"))}
+			})}, want: prune.Needed,
 		},
 		{
 			name: "a link stays for a path of another manifest", recorded: recorded{old},

@@ -55,7 +55,9 @@ func RunsScript(r *model.Resource) bool {
 		return false
 	}
 	kind := program.KindOf(r.Type)
-	return slices.ContainsFunc(r.Objects.Claims, func(c model.Claim) bool { return c.Kind == kind && ranks[kind] == rankOther })
+	return slices.ContainsFunc(r.Objects.Claims, func(c model.Claim) bool {
+		return c.Kind == kind && ranks[kind] == rankOther
+	})
 }
 
 // listPurged returns the indexes of the directory resources that purge undeclared entries.

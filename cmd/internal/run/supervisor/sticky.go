@@ -99,7 +99,8 @@ func (s *Supervisor) finishRetries(ctx context.Context, failures undo.Holds) err
 }
 
 func (s *Supervisor) describeStickyHold(h *holdState) (message, suggestion string) {
-	return "the changes of run " + h.found.Run + " are still held", health.AdviseOnHold(new(h.found.Describe(h.found.ListHeld())), s.run.Rules.IsTask)
+	return "the changes of run " + h.found.Run + " are still held",
+		health.AdviseOnHold(new(h.found.Describe(h.found.ListHeld())), s.run.Rules.IsTask)
 }
 
 // saveAgain stores the manifest's `again` for a later `settle undo`. It is called before the first change, because a

@@ -93,7 +93,10 @@ func (s *Supervisor) startIfStopped(ctx context.Context, service *model.Resource
 	case s.run.AwaitBeforeHook(ctx) != nil:
 		return
 	}
-	step := model.Resource{Ref: service.Ref, Spec: reverser.Return(model.Return{ID: id, UndoTarget: started}), Policy: model.Policy{Tries: 1}}
+	step := model.Resource{
+		Ref: service.Ref, Spec: reverser.Return(model.Return{ID: id, UndoTarget: started}),
+		Policy: model.Policy{Tries: 1},
+	}
 	result := runAlone(ctx, step, engine.Apply)
 	s.judge.Expire()
 	if result.Blocks() {
@@ -115,7 +118,8 @@ func (s *Supervisor) findPendingWork(ctx context.Context, skipped []*model.Resou
 		if !schedule.RunsScript(r) {
 			continue
 		}
-		result := runAlone(ctx, model.Resource{Ref: r.Ref, Guards: r.Guards, Spec: r.Spec, Policy: model.Policy{Tries: 1}}, preview)
+		alone := model.Resource{Ref: r.Ref, Guards: r.Guards, Spec: r.Spec, Policy: model.Policy{Tries: 1}}
+		result := runAlone(ctx, alone, preview)
 		if result.Reversal != nil && result.Reversal.Remainder != "" {
 			return r.ID() + " has work left: " + result.Reversal.Remainder
 		}

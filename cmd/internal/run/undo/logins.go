@@ -50,7 +50,10 @@ type Ruling struct {
 func (r *Record) ListChanges() []Change {
 	changes := make([]Change, len(r.items))
 	for n, it := range r.items {
-		changes[n] = Change{Subject: it.UndoTarget, ID: it.ID, CanRestore: it.canRestore(), IsRefresh: it.isRefresh(), WasAbsent: it.Former.IsAbsent}
+		changes[n] = Change{
+			Subject: it.UndoTarget, ID: it.ID, CanRestore: it.canRestore(), IsRefresh: it.isRefresh(),
+			WasAbsent: it.Former.IsAbsent,
+		}
 	}
 	for _, s := range r.listSteps() {
 		for _, n := range s.Items {

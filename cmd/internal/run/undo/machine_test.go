@@ -179,7 +179,10 @@ func declare(hash string, changes []change) *model.Manifest {
 	m := &model.Manifest{Hash: hash, Digests: model.ManifestDigests{Text: digestOf(hash)}}
 	for n, c := range changes {
 		ref, _ := model.ParseRef(c.id)
-		r := model.Resource{Ref: ref, Spec: declared{}, Removal: c.isRemoval, Undo: model.Rollback{Stays: c.stays, Pins: strings.Fields(c.pins)}}
+		r := model.Resource{
+			Ref: ref, Spec: declared{}, Removal: c.isRemoval,
+			Undo: model.Rollback{Stays: c.stays, Pins: strings.Fields(c.pins)},
+		}
 		values := digestOf(c.id + c.to + c.part)
 		if ref.Type == model.ObjectCommand { // c.to is the effect of the command, not a declared value
 			values = digestOf(c.id)
@@ -195,7 +198,9 @@ func declare(hash string, changes []change) *model.Manifest {
 			r.Objects.Claims = []model.Claim{{Object: c.subject().Object}}
 		}
 		if c.refreshes {
-			r.Undo.Refresh = &model.UndoTarget{Object: c.subject().Object, Part: model.PartRefresh, Reverser: "table", IsGate: c.isGate}
+			r.Undo.Refresh = &model.UndoTarget{
+				Object: c.subject().Object, Part: model.PartRefresh, Reverser: "table", IsGate: c.isGate,
+			}
 		}
 		for on := range m.Resources {
 			subscribes := slices.Contains(strings.Fields(c.subscribes), changes[on].id)

@@ -92,7 +92,8 @@ func classifyUndo(r *model.Resource, planned *model.Result) (hasCommand, lacksUn
 		return waiting.HasUndoCommand, waiting.LacksUndo
 	}
 	isCommand := func(s model.UndoTarget) bool { return s.Part == model.Whole }
-	return planned.Reversal != nil && slices.ContainsFunc(planned.Reversal.Targets, isCommand), predictIrreversible(r, planned) != ""
+	hasCommand = planned.Reversal != nil && slices.ContainsFunc(planned.Reversal.Targets, isCommand)
+	return hasCommand, predictIrreversible(r, planned) != ""
 }
 
 // selectRelated returns the ids that are direct or indirect dependencies or dependents of one of others.

@@ -27,7 +27,8 @@ func (c *choice) newManifest(nodes []node, creations []*model.Creation) *model.M
 			hasFailed = !slices.ContainsFunc(owners, func(s *step) bool { return s.outcome == outcomeChanged })
 		}
 		r.Spec = c.reversers[it.Reverser].Return(model.Return{
-			ID: it.ID, UndoTarget: subject, Former: it.Former, Dir: c.record.locateCopies(it), Paths: paths, HasFailed: hasFailed,
+			ID: it.ID, UndoTarget: subject, Former: it.Former,
+			Dir: c.record.locateCopies(it), Paths: paths, HasFailed: hasFailed,
 			Proofs:    proofs[model.CreationKey{Object: it.Object, Part: it.Part}],
 			IsForeign: c.drifted[node.item], IsMixed: it.isModifiedByOthers, IsAutomatic: c.order.IsAutomatic, IsForced: c.order.Force,
 		})

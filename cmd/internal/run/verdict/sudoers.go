@@ -56,7 +56,8 @@ func listSudoersWriters(resources []model.Resource) map[string][]string {
 	writers := map[string][]string{}
 	for i := range resources {
 		for _, c := range resources[i].Objects.Claims {
-			ownsContent := c.Kind == model.ObjectPath && c.Relation == model.ClaimOwns && model.Overlap(c.Part, model.PartContent)
+			ownsContent := c.Kind == model.ObjectPath && c.Relation == model.ClaimOwns &&
+				model.Overlap(c.Part, model.PartContent)
 			if ownsContent && strings.HasPrefix(c.Name, sudoers) && resources[i].Off == nil {
 				writers[c.Name] = append(writers[c.Name], resources[i].ID())
 			}

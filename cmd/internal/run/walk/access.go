@@ -76,7 +76,8 @@ func (w *Walk) judgeLogin(ctx context.Context, item *remainingOrphan) {
 		item.access, item.kept = model.AccessClosed, ""
 	case !found.LetsIn:
 		item.access = ""
-	case w.isPlan && slices.ContainsFunc(w.pruning.removals, (*removal).hasActed): // the apply may revoke the account's keys
+	case w.isPlan && slices.ContainsFunc(w.pruning.removals, (*removal).hasActed):
+		// the apply may revoke the account's keys
 	default:
 		w.reportOpen(item, cmp.Or(found.Exempt, w.pruning.records.FindReasonToStayOpen(l).Text, item.kept))
 	}

@@ -20,7 +20,9 @@ var (
 
 func TestTheAccountOfALeaverIsClosed(t *testing.T) {
 	dotfile := declared{id: "file#profile", path: "/home/ann/.profile", edit: func(r *model.Resource) {
-		r.Objects.Claims = append(r.Objects.Claims, model.Claim{Object: model.UserObject("ann"), Relation: model.ClaimNeeds})
+		r.Objects.Claims = append(r.Objects.Claims, model.Claim{
+			Object: model.UserObject("ann"), Relation: model.ClaimNeeds,
+		})
 	}}
 	check(t, []situation{{
 		name:     "an account that is removed needs no closing",

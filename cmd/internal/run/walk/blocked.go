@@ -26,7 +26,8 @@ func abandonIfBlocked(act engine.Act) engine.Act {
 	return func(ctx context.Context, t engine.Node) (model.Result, engine.Rest) {
 		c := calls.Get().(*actCall)
 		c.node = t
-		if !stall.Await(ctx, func() { c.result, c.rest = act(ctx, c.node) }) { // act may still write to c, so c is not reused
+		if !stall.Await(ctx, func() { c.result, c.rest = act(ctx, c.node) }) {
+			// act may still write to c, so c is not reused
 			return model.Result{ID: t.ID, Status: model.Interrupted, Reason: blockedReason}, nil
 		}
 		defer calls.Put(c)

@@ -165,7 +165,9 @@ func (w *Walk) markOvertakersMayRun(ctx context.Context) {
 
 // reliesOnAbsence reports whether node n is unchanged only because a guard skips it, or because there is nothing to remove.
 func (w *Walk) reliesOnAbsence(ctx context.Context, n int) bool {
-	removes := slices.ContainsFunc(w.node(n).Objects.Claims, func(c model.Claim) bool { return c.Relation == model.ClaimRemoves })
+	removes := slices.ContainsFunc(w.node(n).Objects.Claims, func(c model.Claim) bool {
+		return c.Relation == model.ClaimRemoves
+	})
 	if removes || w.kindOf(n) == schedule.KindPurge || isStoppedByGuard(&w.Decisions[n]) {
 		return true
 	}

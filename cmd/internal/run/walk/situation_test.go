@@ -204,8 +204,12 @@ func orderManifest(m *model.Manifest) {
 		r := &m.Resources[n]
 		for on := range m.Resources {
 			if repository := &m.Resources[on]; r.Type == "package" && repository.Type == "repository" {
-				r.Objects.Claims = append(r.Objects.Claims, model.Claim{Object: packages.Repository(""), Relation: model.ClaimNeeds})
-				repository.Objects.Claims = append(repository.Objects.Claims, model.Claim{Object: packages.Repository(""), Relation: model.ClaimProvides})
+				r.Objects.Claims = append(r.Objects.Claims, model.Claim{
+					Object: packages.Repository(""), Relation: model.ClaimNeeds,
+				})
+				repository.Objects.Claims = append(repository.Objects.Claims, model.Claim{
+					Object: packages.Repository(""), Relation: model.ClaimProvides,
+				})
 				r.Upstream = append(r.Upstream, model.Edge{On: on, By: model.ByObject})
 			}
 		}
@@ -225,7 +229,9 @@ func (d *declared) makeResource() model.Resource {
 	}
 	if d.purges {
 		r.Path = &model.Path{IsDirectory: true, Purge: &purge{dir: object.Name, m: d.m}}
-		r.Objects.Claims = append(r.Objects.Claims, model.Claim{Object: object, Part: model.PartEntries, Relation: model.ClaimOwns})
+		r.Objects.Claims = append(r.Objects.Claims, model.Claim{
+			Object: object, Part: model.PartEntries, Relation: model.ClaimOwns,
+		})
 	}
 	if d.edit != nil {
 		d.edit(&r)

@@ -105,7 +105,11 @@ func TestAnObjectStays(t *testing.T) {
 	}, {
 		name: "a kept package that a later removal takes along is not left behind",
 		departed: []departed{
-			{id: "package#app"}, {id: "package#lib", says: model.Decision{Prospects: model.Prospects{Keep: "app needs it"}}, goesWith: "package#app"},
+			{id: "package#app"},
+			{
+				id: "package#lib", says: model.Decision{Prospects: model.Prospects{Keep: "app needs it"}},
+				goesWith: "package#app",
+			},
 		},
 		acts: "remove package#app", omits: []string{"left", "record"},
 	}})

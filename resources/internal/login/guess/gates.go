@@ -60,7 +60,9 @@ func (g *gateReturn) Check(ctx context.Context, ask model.Ask) (model.Decision, 
 	case program == "":
 		warnings = g.judgeKeys(ctx, caller)
 		if warnings != nil && !g.ret.IsForced {
-			return model.Decision{Prospects: model.Prospects{Keep: caller + " runs settle, and would lose a key; undo --force takes it all the same"}}, nil
+			return model.Decision{Prospects: model.Prospects{
+				Keep: caller + " runs settle, and would lose a key; undo --force takes it all the same",
+			}}, nil
 		}
 	case program == "sshd":
 		isNeeded, warnings = g.judgeSSHD(caller, groups)

@@ -17,7 +17,9 @@ func DescribeClosedLogin(cause string) string {
 }
 
 // ForeseeClosedLogin returns a note if applying the declared sshd settings would break the controller's ssh login.
-func ForeseeClosedLogin(ctx context.Context, env *kit.Env, db *passwd.Database, d sshd.Declaration, ahead *model.PlannedState) []string {
+func ForeseeClosedLogin(
+	ctx context.Context, env *kit.Env, db *passwd.Database, d sshd.Declaration, ahead *model.PlannedState,
+) []string {
 	user := env.Login
 	if user == "" {
 		return nil

@@ -99,7 +99,8 @@ func listSudo(ctx context.Context, u, root *passwd.User, command ...string) (sud
 	case strings.Contains(failed.said, "must have a tty"):
 		return "", errors.New("sudo does not answer without a terminal (requiretty)")
 	}
-	return "", refusal("sudo gives the user no shell" + inBrackets(model.FirstLine(sudoChatter().ReplaceAllString(failed.said, ""))))
+	return "", refusal("sudo gives the user no shell" +
+		inBrackets(model.FirstLine(sudoChatter().ReplaceAllString(failed.said, ""))))
 }
 
 // runWithoutPAM runs sudo in a mount namespace whose PAM configuration permits every account.

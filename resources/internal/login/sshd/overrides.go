@@ -50,7 +50,9 @@ func Foresee(dir string, ahead *model.PlannedState) Overlay {
 // of the file is checked. ahead is the planned state, or nil after an apply.
 //
 // A whole sshd_config has the defaults for its drop-ins, so a drop-in for which isDeclared returns true may override it.
-func FindOverrides(file string, text *string, ahead *model.PlannedState, isDeclared func(string) bool) (findings []string) {
+func FindOverrides(
+	file string, text *string, ahead *model.PlannedState, isDeclared func(string) bool,
+) (findings []string) {
 	dir := strings.TrimSuffix(path.Dir(file), "/sshd_config.d")
 	left := Foresee(dir, ahead)
 	if left == nil {

@@ -190,7 +190,8 @@ func (x *trial) checkRestore(o observation) {
 		return
 	}
 	subject := o.reversal.Targets[0]
-	if seen, _, _ := x.start(x.table.Reversers[subject.Reverser].Return(model.Return{UndoTarget: subject})); seen != o.texts[process] {
+	rollback := x.table.Reversers[subject.Reverser].Return(model.Return{UndoTarget: subject})
+	if seen, _, _ := x.start(rollback); seen != o.texts[process] {
 		x.require(restore, "in a stored undo")
 	}
 }
@@ -204,7 +205,8 @@ func (x *trial) checkWaiting(before, after observation) {
 	if strings.HasPrefix(x.To, "{") {
 		value = "{NAME: " + value + "}"
 	}
-	if r := x.load(value, "facts: {late: {file: late}}\n"); !strings.Contains(encode(r.Spec.About().Shown.Surroundings), "depends on a fact") {
+	late := x.load(value, "facts: {late: {file: late}}\n")
+	if !strings.Contains(encode(late.Spec.About().Shown.Surroundings), "depends on a fact") {
 		x.require(waiting, "in a plan")
 	}
 }

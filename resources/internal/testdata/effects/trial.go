@@ -90,7 +90,8 @@ func (x *trial) observe(value, content string) observation {
 	var sources []string
 	for _, path := range about.Files.Sources {
 		if !slices.Contains(about.Files.Inputs, path) {
-			x.t.Errorf("About.Files.Inputs lacks the source %s, so ssh does not send it, and nothing warns if others may write it", path)
+			x.t.Errorf("About.Files.Inputs lacks the source %s, so ssh does not send it, "+
+				"and nothing warns if others may write it", path)
 		}
 		data, _ := os.ReadFile(path) // settle too omits a source that it cannot read
 		sources = append(sources, string(data))

@@ -40,7 +40,9 @@ func edit(file, former, present string) undo.Change {
 }
 
 func changeAccount(user string, revokes bool) undo.Change {
-	return undo.Change{Subject: model.UndoTarget{Object: model.UserObject(user), Account: user, Revokes: revokes}, IsChanged: true}
+	return undo.Change{
+		Subject: model.UndoTarget{Object: model.UserObject(user), Account: user, Revokes: revokes}, IsChanged: true,
+	}
 }
 
 func feedWorse(c undo.Change) undo.Change {

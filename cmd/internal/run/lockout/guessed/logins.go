@@ -33,7 +33,9 @@ func (g *guesser) PrepareLoginTest(ctx context.Context, change *model.Reversal) 
 	if change == nil || hasBetterTest || !g.run.HasAutoUndo() {
 		return
 	}
-	if !slices.ContainsFunc(change.Targets, func(s model.UndoTarget) bool { return ofPAMOrSSHD().MatchString(s.Name) }) {
+	if !slices.ContainsFunc(change.Targets, func(s model.UndoTarget) bool {
+		return ofPAMOrSSHD().MatchString(s.Name)
+	}) {
 		return
 	}
 	g.logins.prepare.Do(func() {

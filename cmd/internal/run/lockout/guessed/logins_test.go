@@ -49,7 +49,9 @@ func TestLoginTestWithoutAnAccessSection(t *testing.T) {
 				m, before := &machine{users: "ana", logins: c.before, runsSSHD: true}, verdict.Before{model.CheckAdmin: true}
 				guesses := m.newGuesses()
 				guesses.Remember(before, guesses.AddBuiltinChecks(t.Context(), verdict.Before{}, nil))
-				guesses.PrepareLoginTest(t.Context(), &model.Reversal{Targets: []model.UndoTarget{{Object: model.PathObject(c.path)}}})
+				guesses.PrepareLoginTest(t.Context(), &model.Reversal{
+					Targets: []model.UndoTarget{{Object: model.PathObject(c.path)}},
+				})
 				m.users, m.logins, m.runsSSHD = c.users, c.after, !c.stopsSSHD
 				reason := explain(guesses.AddBuiltinChecks(t.Context(), before, nil), model.CheckAdmin)
 				expect(t, "a lockout: "+reason, strings.Contains(reason, "a test login of ana"), c.isLockOut)

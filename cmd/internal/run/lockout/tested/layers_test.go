@@ -40,7 +40,10 @@ func TestTheLayerOfAnObject(t *testing.T) {
 		{"the settings of the client", path("/etc/ssh/ssh_config.d/proxy.conf"), tested.LayerRest, false},
 		{"the hosts that the client knows", path("/etc/ssh/ssh_known_hosts"), tested.LayerRest, false},
 		{"a command", makeGate(model.ObjectCommand, "exec#ssh"), tested.LayerRest, false},
-		{"a file that closes no login", model.UndoTarget{Object: model.PathObject("/etc/motd")}, tested.LayerRest, false},
+		{
+			"a file that closes no login", model.UndoTarget{Object: model.PathObject("/etc/motd")}, tested.LayerRest,
+			false,
+		},
 	} {
 		if got, isOfSSHD := tested.FindLayer(c.subject), tested.IsOfSSHD(undo.Change{Subject: c.subject}); got != c.want || isOfSSHD != c.isOfSSHD {
 			t.Errorf("%s: got layer %d, of sshd %t; want %d, %t", c.name, got, isOfSSHD, c.want, c.isOfSSHD)
@@ -49,7 +52,8 @@ func TestTheLayerOfAnObject(t *testing.T) {
 }
 
 func TestWhatRefreshesTheNetworkBelongsToIt(t *testing.T) {
-	plain, sudoers := model.UndoTarget{Object: model.PathObject("/srv/rules")}, makeGate(model.ObjectPath, "/etc/sudoers")
+	plain := model.UndoTarget{Object: model.PathObject("/srv/rules")}
+	sudoers := makeGate(model.ObjectPath, "/etc/sudoers")
 	for _, c := range []struct {
 		name      string
 		file      model.UndoTarget
