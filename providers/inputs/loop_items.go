@@ -76,7 +76,7 @@ func (m *Memory) MarkStarted(id string) {
 }
 
 func (m *Memory) hasStarted(id string) bool {
-	return m.recall(id+startedSuffix) != "" || m.recall(id+outputsSuffix) != ""
+	return m.recall(id+startedSuffix) != "" || !m.recallStored(id+outputsSuffix).equals("")
 }
 
 // ListLoopItems returns the ids of the commands that have a LoopItem.
@@ -86,7 +86,7 @@ func (m *Memory) ListLoopItems() map[string]bool {
 	defer m.mu.Unlock()
 	ids := map[string]bool{}
 	for key, text := range m.lists {
-		if id, isLoop := strings.CutSuffix(key, loopSuffix); isLoop && text != "" {
+		if id, isLoop := strings.CutSuffix(key, loopSuffix); isLoop && !text.equals("") {
 			ids[id] = true
 		}
 	}

@@ -80,6 +80,14 @@ func absolute(dir, name string) string {
 	return dir + string(filepath.Separator) + name
 }
 
+// appendAbsolute appends the result of absolute.
+func appendAbsolute(to []byte, dir, name string) []byte {
+	if filepath.IsAbs(name) || strings.HasPrefix(name, "..") {
+		return append(to, absolute(dir, name)...)
+	}
+	return append(append(append(to, dir...), filepath.Separator), name...)
+}
+
 // dropGone returns the regular files. A named one that is missing is an error. One that
 // a pattern matched may be a link to a directory, or be gone by now.
 func dropGone(files []file) ([]file, error) {
