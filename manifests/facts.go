@@ -21,7 +21,7 @@ func (l *loaded) takeOutFacts() {
 	l.refuseOrdinaryUsers(requests)
 	l.noteRequestedFacts(needed, requests)
 	index := make([]int, len(all)) // new index by old index; -1 if removed
-	m.Resources = nil
+	m.Resources = make([]model.Resource, 0, len(all))
 	for n := range all {
 		_, isRead := l.src.Readings[all[n].ID()]
 		if index[n] = len(m.Resources); all[n].Type != model.FactType || all[n].Prune.Keep && (needed[n] || isRead) {

@@ -63,8 +63,11 @@ func checkSourceOfFact(b *model.Body) {
 		b.Refuse("", "a fact needs command or file", "")
 	}
 	for _, rule := range [][2]string{{"user timeout provider shell cwd environment returns prune", "command"}, {"generate", "file"}, {"owner group mode", "generate"}} {
-		for _, property := range strings.Fields(rule[0]) {
-			if b.Has(property) && !b.Has(rule[1]) && (b.Has("command") || b.Has("file")) {
+		if b.Has(rule[1]) {
+			continue
+		}
+		for property := range strings.FieldsSeq(rule[0]) {
+			if b.Has(property) && (b.Has("command") || b.Has("file")) {
 				b.Refuse(property, property+" is for a fact with "+rule[1], "drop it")
 			}
 		}
