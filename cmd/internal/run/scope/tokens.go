@@ -4,7 +4,9 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"sync"
 
+	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/redact"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/manifests/entry"
@@ -13,6 +15,24 @@ import (
 
 // ListGivenTokens returns the values of --var and --var-file whose names suggest a secret, such as api_token.
 func ListGivenTokens(in *manifests.Inputs) []string { return redact.ListEnvironSecrets(listGiven(in)) }
+
+// givenCache has the result of listGiven for one load.
+type givenCache struct {
+	mu     sync.Mutex
+	loaded *project.Loaded
+	pairs  []string
+}
+
+// recallGiven returns a copy of listGiven for the latest load, whose files it parses once.
+func (p *Project) recallGiven() []string {
+	c := &p.given
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.loaded != p.Loaded {
+		c.loaded, c.pairs = p.Loaded, listGiven(&p.Source.Inputs)
+	}
+	return slices.Clone(c.pairs)
+}
 
 // listGiven returns the values of --var and --var-file as NAME=VALUE.
 func listGiven(in *manifests.Inputs) (pairs []string) {
@@ -36,13 +56,14 @@ func listGiven(in *manifests.Inputs) (pairs []string) {
 // ListTokens returns the values of the environment, --var, --var-file and checks whose names suggest a secret. A later
 // `settle undo` or `settle check` may lack these variables, so it cannot guess the values again.
 func (p *Project) ListTokens() []string {
-	return slices.Concat(redact.ListEnvironSecrets(os.Environ()), ListGivenTokens(&p.Source.Inputs), p.listCheckTokens())
+	given := redact.ListEnvironSecrets(p.recallGiven())
+	return slices.Concat(redact.ListEnvironSecrets(os.Environ()), given, p.listCheckTokens())
 }
 
 // ListGiven returns the values of SETTLE_VAR_NAME, --var and --var-file as NAME=VALUE, sorted. It also has the name of each
 // such file, which stands for its nested and encrypted values.
 func (p *Project) ListGiven() []string {
-	given := listGiven(&p.Source.Inputs)
+	given := p.recallGiven()
 	for _, variable := range p.Source.Environ {
 		if pair, isGiven := strings.CutPrefix(variable, "SETTLE_VAR_"); isGiven {
 			given = append(given, pair)

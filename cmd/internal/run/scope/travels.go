@@ -55,7 +55,7 @@ func (p *Project) FindPortableSecrets() *portable.Secrets {
 // `settle undo` and `settle check` have no such flags.
 func (p *Project) listEnviron() []string {
 	environ := os.Environ()
-	for _, pair := range listGiven(&p.Source.Inputs) {
+	for _, pair := range p.recallGiven() {
 		environ = append(environ, portable.VariablePrefix+pair)
 	}
 	return environ
