@@ -5,9 +5,9 @@ import (
 	"strings"
 )
 
-// Commands that read the same files have lists that are equal, or differ in a few entries. This file stores their common parts
-// once, in memory and on disk. It cuts a long text into chunks at positions that depend only on the preceding bytes, as
-// restic does, so an inserted or changed entry changes only the chunks around it.
+// Commands that read the same files have lists that are equal, or differ in a few entries. This file stores their
+// common parts once, in memory and on disk. It cuts a long text into chunks at positions that depend only on the
+// preceding bytes, as restic does, so an inserted or changed entry changes only the chunks around it.
 
 // minPooled is the length from which a text is stored in a pool.
 const minPooled = 512
