@@ -44,7 +44,7 @@ func mergePurge(dir model.Result, purge *model.Result) model.Result {
 	}
 	merged := *purge
 	merged.ID = dir.ID
-	merged.Messages = dir.Messages.WithFlagsOf(purge.Messages)
+	merged.Messages = dir.Messages
 	merged.Unmet = dir.Unmet
 	merged.Guards = dir.Guards
 	merged.CheckDuration = dir.CheckDuration
