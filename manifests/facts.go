@@ -98,7 +98,8 @@ func (l *loaded) markNeeded(requests map[int]string) []bool {
 // needsFact reports whether r needs the unread fact that its dependency e leads to.
 func (l *loaded) needsFact(r *model.Resource, e model.Edge, fact *model.Resource) bool {
 	_, isRead := l.src.Readings[fact.ID()]
-	isRequired := fact.Prune.Keep && e.By <= model.BySubscribe && fact.Origin.Instances == nil // needs the generated file, not the value
+	// Such a resource needs the generated file, not the value.
+	isRequired := fact.Prune.Keep && e.By <= model.BySubscribe && fact.Origin.Instances == nil
 	return waitsFor(r, fact) || (isRequired || declaresFileOf(r, fact)) && !isRead
 }
 
