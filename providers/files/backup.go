@@ -112,7 +112,7 @@ func (p *parent) backUpFile(base, to string, syncs bool) error {
 	w := sparseWriter{File: copied}
 	_, err = io.CopyN(w, from, math.MaxInt64)
 	if errors.Is(err, io.EOF) {
-		err = w.trim()
+		_, err = w.trim()
 	}
 	if err == nil && syncs {
 		err = copied.Sync()

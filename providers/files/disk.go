@@ -40,7 +40,7 @@ func OpenSource(path string) (fs.File, error) {
 
 // Real returns an absolute path without links, as far as it exists.
 func Real(path string) string {
-	if isPlainDirectory(path) {
+	if hasNoLinks(path) {
 		return filepath.Clean(path)
 	}
 	if real, err := filepath.EvalSymlinks(path); err == nil {

@@ -24,12 +24,17 @@ func (p *parent) isAlone(base string, names int) (st unix.Stat_t, ok bool) {
 	if unix.Fstat(fd, &st) != nil || kind(&st) != disk.Regular || int(st.Nlink) != names {
 		return st, false
 	}
-	_, err = unix.FcntlInt(uintptr(fd), unix.F_SETLEASE, unix.F_RDLCK) // a read lease fails while the file is open for writing
+	return st, hasNoWriter(fd)
+}
+
+// hasNoWriter reports whether it is known that no process has the file open for writing. fd is open for reading only.
+func hasNoWriter(fd int) bool {
+	_, err := unix.FcntlInt(uintptr(fd), unix.F_SETLEASE, unix.F_RDLCK) // a read lease fails while the file is open for writing
 	if err != nil {
-		return st, false
+		return false
 	}
 	_, err = unix.FcntlInt(uintptr(fd), unix.F_SETLEASE, unix.F_UNLCK) // unlock explicitly: a forked child may briefly share the descriptor
-	return st, err == nil
+	return err == nil
 }
 
 // LinkOut hard-links the file at path to to, in a private directory, and reports whether it did. It declines if a link

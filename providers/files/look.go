@@ -17,8 +17,8 @@ import (
 // Look returns the state of an absolute path. The path is missing when a
 // directory on the way is missing or is another kind of entry.
 func Look(path string) (disk.State, error) {
-	p, base, err := openParent(path)
-	if errors.Is(err, unix.ENOENT) || errors.Is(err, unix.ENOTDIR) {
+	p, base, err := findParent(path)
+	if isMissing(err) {
 		return disk.State{}, nil
 	}
 	if err != nil {
@@ -101,11 +101,11 @@ func Open(path string) (io.ReadCloser, error) {
 	return os.NewFile(uintptr(fd), path), nil
 }
 
-// isPlainDirectory reports whether a path is known to lead to a directory over no link.
-func isPlainDirectory(path string) bool {
+// hasNoLinks reports whether a path is known to pass no link, as far as it exists.
+func hasNoLinks(path string) bool {
 	fd, err := openWithoutLinks(path)
 	if err == nil {
 		_ = unix.Close(fd) // nothing was written
 	}
-	return err == nil
+	return err == nil || isMissing(err) && path == filepath.Clean(path) // after a missing name, ".." may lead to a link
 }

@@ -21,21 +21,42 @@ type parent struct {
 
 // openParent opens the directory of a path and returns the path's last name.
 func openParent(path string) (*parent, string, error) {
+	p, base, err := findParent(path)
+	if isMissing(err) { // walk again, so that the error names the directory
+		p, err = followToParent(filepath.Dir(filepath.Clean(path)))
+	}
+	return p, base, err
+}
+
+// findParent is like openParent, but its error may not name the directory that is missing. That saves a second walk.
+func findParent(path string) (*parent, string, error) {
 	dir, base := filepath.Split(filepath.Clean(path))
 	dir = filepath.Clean(dir)
 	fd, err := openWithoutLinks(dir)
-	if err == nil {
+	switch {
+	case err == nil:
 		return &parent{fd: fd, path: dir}, base, nil
+	case isMissing(err):
+		return nil, base, err
 	}
-	w, err := followWay(dir) // a link is on the way, or the system call is missing
+	p, err := followToParent(dir) // a link is on the way, or the system call is missing
+	return p, base, err
+}
+
+// isMissing reports whether a walk has ended at a missing entry, or at a file in the place of a directory.
+func isMissing(err error) bool { return errors.Is(err, unix.ENOENT) || errors.Is(err, unix.ENOTDIR) }
+
+// followToParent opens dir name by name.
+func followToParent(dir string) (*parent, error) {
+	w, err := followWay(dir)
 	if err != nil {
-		return nil, "", err
+		return nil, err
 	}
 	p := &parent{fd: w.fd, path: dir, linkOwner: w.linkOwner}
 	if w.path != dir {
 		p.real = w.path
 	}
-	return p, base, nil
+	return p, nil
 }
 
 func (p *parent) close() { _ = unix.Close(p.fd) } // nothing was written through the descriptor

@@ -117,7 +117,7 @@ func (p *parent) replaceable(base string, n *disk.NewFile) error {
 	return nil
 }
 
-// finish writes the content and sets the attributes of a new entry, and syncs it.
+// finish writes the content and sets the attributes of a new entry. It syncs a file outside a Batch.
 func (p *parent) finish(made *newEntry, temp, base string, n *disk.NewFile, label chosenLabel) (lost []string, err error) {
 	if made.file != nil {
 		if n.Content != nil {
@@ -125,7 +125,7 @@ func (p *parent) finish(made *newEntry, temp, base string, n *disk.NewFile, labe
 			if err := n.Content(w); err != nil {
 				return nil, err
 			}
-			if err := w.trim(); err != nil {
+			if made.size, err = w.trim(); err != nil {
 				return nil, err
 			}
 		}
@@ -141,10 +141,12 @@ func (p *parent) finish(made *newEntry, temp, base string, n *disk.NewFile, labe
 		return nil, err
 	}
 	lost = append(lost, made.restoreAttributes(n.Attributes)...) // a new owner has dropped the capabilities
-	if made.file != nil {
+	if made.file != nil && !made.isBatched {
 		if err := made.file.Sync(); err != nil {
 			return nil, err
 		}
+	}
+	if made.file != nil {
 		if err := made.file.Close(); err != nil { // a validator cannot execute a file that is open for writing
 			return nil, err
 		}

@@ -11,11 +11,11 @@ type sparseWriter struct {
 	clear bool // without a meaning here: no old content is skipped
 }
 
-// trim ends the file at its position.
-func (w sparseWriter) trim() error {
+// trim ends the file at its position, and returns the size.
+func (w sparseWriter) trim() (int64, error) {
 	end, err := w.Seek(0, io.SeekCurrent)
 	if err != nil {
-		return err
+		return 0, err
 	}
-	return w.Truncate(end)
+	return end, w.Truncate(end)
 }

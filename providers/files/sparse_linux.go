@@ -109,11 +109,15 @@ func (w sparseWriter) copyData(source *os.File, most int64) (int64, error) {
 	return w.File.ReadFrom(io.LimitReader(source, most))
 }
 
-// trim ends the file at its position, where a hole at the end has moved it to.
-func (w sparseWriter) trim() error {
+// trim ends the file at its position, where a hole at the end has moved it to. It returns the size.
+func (w sparseWriter) trim() (int64, error) {
 	end, err := w.Seek(0, io.SeekCurrent)
 	if err != nil {
-		return err
+		return 0, err
 	}
-	return w.Truncate(end)
+	var st unix.Stat_t
+	if unix.Fstat(int(w.Fd()), &st) == nil && st.Size == end { // truncating is slow even if it changes nothing
+		return end, nil
+	}
+	return end, w.Truncate(end)
 }

@@ -11,6 +11,9 @@ func openPlainFile(string) (fd int, ok bool) { return -1, false }
 // openWithoutLinks needs a system call that this system lacks.
 func openWithoutLinks(string) (int, error) { return -1, unix.ENOSYS }
 
+// openToRead needs a system call that this system lacks.
+func openToRead(string) (int, error) { return -1, unix.ENOSYS }
+
 // openEntry returns an entry of a directory, and opens it when it is a directory.
 func openEntry(dir int, name string) (*entry, error) {
 	i := &entry{fd: -1}

@@ -38,6 +38,13 @@ func openWithoutLinks(dir string) (int, error) {
 	})
 }
 
+// openToRead opens a file or directory for reading in one call. It fails when a link is on the way, or at the end.
+func openToRead(path string) (int, error) {
+	return unix.Openat2(unix.AT_FDCWD, path, &unix.OpenHow{
+		Flags: unix.O_RDONLY | unix.O_LARGEFILE | unix.O_CLOEXEC, Resolve: unix.RESOLVE_NO_SYMLINKS,
+	})
+}
+
 // openEntry opens an entry of a directory itself.
 func openEntry(dir int, name string) (*entry, error) {
 	fd, err := openRetry(dir, name, unix.O_PATH|unix.O_NOFOLLOW, 0)

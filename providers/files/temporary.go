@@ -12,15 +12,17 @@ import (
 	"golang.org/x/sys/unix"
 )
 
+const temporarySuffix = ".settle-new"
+
 // temporary returns the name under which a new entry for name is created. It
 // depends on the name only, so that the next run finds the entry of a killed run.
 // Programs that read directories of parts (*.conf, sudoers.d, cron.d) skip it.
 func temporary(name string) string {
-	const suffix, longest = ".settle-new", 255
-	if len(name)+len(suffix)+1 > longest {
+	const longest = 255
+	if len(name)+len(temporarySuffix)+1 > longest {
 		name = fmt.Sprintf("%x", sha256.Sum256([]byte(name)))
 	}
-	return "." + name + suffix
+	return "." + name + temporarySuffix
 }
 
 // newEntry is a new entry under its temporary name. Its lock tells other runs
@@ -30,6 +32,9 @@ type newEntry struct {
 	hold  int         // a second descriptor that carries the lock; -1: no lock
 	stat  unix.Stat_t // of the locked entry
 	added uint32      // rights of the owner that the finished entry does not have
+
+	size      int64 // of the finished file
+	isBatched bool  // a Batch syncs the file later
 }
 
 // is reports whether a stat describes the new entry. A link cannot be locked, so

@@ -18,6 +18,11 @@ import (
 // end of the path. A link of another user leads root only to a file of that user, or to one
 // in his directory that he may read as well.
 func OpenThrough(path string, flags int) (*os.File, error) {
+	if flags == os.O_RDONLY && unix.Geteuid() == 0 {
+		if fd, err := openToRead(path); err == nil { // there is no link to judge
+			return os.NewFile(uintptr(fd), path), nil
+		}
+	}
 	w, base, err := followToEnd(path)
 	if err != nil {
 		return nil, err

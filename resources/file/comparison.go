@@ -11,6 +11,7 @@ import (
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
 	"github.com/settle-cm/settle/model/download"
+	"github.com/settle-cm/settle/providers/files"
 	"github.com/settle-cm/settle/resources/internal/accounts"
 )
 
@@ -33,6 +34,8 @@ type comparison struct {
 	warnings      []string
 	unknownOwners []error // declared users or groups that do not exist
 	rival         *file   // another resource that declares the same entry; nil for none
+
+	batch *files.Batch // only the Run of a tree sets it
 }
 
 // differs reports whether the path has to change.

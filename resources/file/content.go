@@ -88,6 +88,13 @@ func copyFrom(ctx context.Context, r io.Reader) func(io.Writer) error {
 	}
 }
 
+// copyAtMost writes at most limit bytes of r to w. Unlike io.Copy, it allocates no buffer.
+func copyAtMost(w io.Writer, r io.Reader, limit int64) (int64, error) {
+	bufs := blockPairs.Get().(*[2][blockSize]byte)
+	defer blockPairs.Put(bufs)
+	return io.CopyBuffer(w, io.LimitReader(r, limit), bufs[0][:])
+}
+
 // hasDownload reports whether the file has the checksum of the download.
 func (f *file) hasDownload(ctx context.Context, c *comparison) (bool, error) {
 	r, err := f.w.Disk.Open(c.path)

@@ -1,6 +1,7 @@
 package file
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -35,6 +36,8 @@ type desired struct {
 	ahead *model.PlannedState // as in model.Ask
 
 	hasPrivateSource bool // other users cannot read the file to copy
+
+	sourceContent *string // see preloadSource; nil: open reads the source
 }
 
 // hasContent reports whether the content of the file is declared.
@@ -191,10 +194,10 @@ func (f *file) sourceError(path string, err error) error {
 
 // open returns the declared content of the file and its size.
 func (p *desired) open(from *disk.Functions) (r io.ReadCloser, size int64, err error) {
-	if p.source == "" {
+	if p.source == "" || p.sourceContent != nil {
 		content := ""
-		if p.content != nil {
-			content = *p.content
+		if text := cmp.Or(p.sourceContent, p.content); text != nil {
+			content = *text
 		}
 		return textReader{strings.NewReader(content)}, int64(len(content)), nil
 	}
@@ -211,6 +214,25 @@ func (p *desired) open(from *disk.Functions) (r io.ReadCloser, size int64, err e
 		return nil, 0, err
 	}
 	return source, info.Size(), nil
+}
+
+// preloadSource reads a small source of a tree into memory, because a file that differs is read several times.
+func (f *file) preloadSource(c *comparison) {
+	if !f.recurse || !c.showsContent || c.source == "" {
+		return
+	}
+	r, size, err := c.open(&f.w.Disk)
+	if err != nil {
+		return // the next reader reports the error
+	}
+	defer r.Close()
+	if size >= blockSize {
+		return
+	}
+	var text strings.Builder
+	if n, err := copyAtMost(&text, r, blockSize); err == nil && n == size {
+		c.sourceContent = new(text.String())
+	}
 }
 
 // foreseeSource puts the future content of a source in its place, when an earlier resource of

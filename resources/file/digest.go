@@ -53,9 +53,7 @@ func (f *file) sumText(key []byte, of, text string) string {
 // sumReader returns the sum of a reader's bytes, or "" above sumBytes.
 func (f *file) sumReader(key []byte, of string, r io.Reader) (string, error) {
 	h := f.newHash(key, of)
-	bufs := blockPairs.Get().(*[2][blockSize]byte)
-	defer blockPairs.Put(bufs)
-	n, err := io.CopyBuffer(h, io.LimitReader(r, sumBytes+1), bufs[0][:])
+	n, err := copyAtMost(h, r, sumBytes+1)
 	if err != nil || n > sumBytes {
 		return "", err
 	}
@@ -132,7 +130,7 @@ func (f *file) sumSourceTree(key []byte) (string, error) {
 			return nil
 		}
 		fmt.Fprintf(h, "%d\n", size)
-		_, err = io.Copy(h, io.LimitReader(r, size))
+		_, err = copyAtMost(h, r, size)
 		return err
 	})
 	if err != nil || left < 0 {

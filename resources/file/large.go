@@ -3,7 +3,7 @@ package file
 import (
 	"context"
 	"crypto/sha256"
-	"fmt"
+	"encoding/hex"
 	"io"
 	"path/filepath"
 	"slices"
@@ -11,6 +11,7 @@ import (
 
 	"github.com/settle-cm/settle/model/disk"
 	"github.com/settle-cm/settle/model/download"
+	"github.com/settle-cm/settle/providers/files"
 )
 
 const (
@@ -54,9 +55,13 @@ func formatChecksum(ctx context.Context, r io.ReadCloser, size int64, openErr er
 	if size > maxHashed {
 		return "not computed (" + download.Size(size) + ")"
 	}
-	h := sha256.New()
-	if err := copyFrom(ctx, r)(h); err != nil {
+	digest, err := files.DigestOnce(r, func(r io.Reader) (string, error) {
+		h := sha256.New()
+		err := copyFrom(ctx, r)(h)
+		return hex.EncodeToString(h.Sum(nil)), err
+	})
+	if err != nil {
 		return "unreadable"
 	}
-	return fmt.Sprintf("sha256:%x", h.Sum(nil)[:shortChecksum])
+	return "sha256:" + digest[:hex.EncodedLen(shortChecksum)]
 }

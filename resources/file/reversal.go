@@ -6,6 +6,7 @@ import (
 	"encoding/hex"
 	"fmt"
 	"io"
+	"math"
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
@@ -74,7 +75,7 @@ func (f *file) sumGoal(goal string, c *comparison) string {
 	} else if c.showsContent && c.source != "" {
 		if r, _, err := c.open(&f.w.Disk); err == nil { // Run reports the error
 			defer r.Close()
-			_, _ = io.Copy(h, r)
+			_, _ = copyAtMost(h, r, math.MaxInt64)
 		}
 	}
 	return hex.EncodeToString(h.Sum(nil))

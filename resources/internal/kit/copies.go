@@ -52,7 +52,10 @@ func writeCopy(path string, from io.Reader) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	digest, err := Digest(io.TeeReader(from, to))
+	digest, err := files.CopyIfCached(to, from)
+	if digest == "" && err == nil {
+		digest, err = Digest(io.TeeReader(from, to))
+	}
 	unsynced := to.Sync()
 	return digest, errors.Join(err, unsynced, to.Close())
 }

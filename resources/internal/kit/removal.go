@@ -16,6 +16,7 @@ import (
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
+	"github.com/settle-cm/settle/providers/files"
 )
 
 // secretMark is appended to the fingerprint of a file that contains a secret, because a later run may no longer have the
@@ -43,8 +44,10 @@ type digestBuffer [32 << 10]byte
 // digestBuffers saves three buffer allocations per small file in an undo record.
 var digestBuffers = sync.Pool{New: func() any { return new(digestBuffer) }}
 
-// Digest returns the hex SHA-256 of r's content.
-func Digest(r io.Reader) (string, error) {
+// Digest returns the hex SHA-256 of r's content. r must be at its start. A large file is read once for each version.
+func Digest(r io.Reader) (string, error) { return files.DigestOnce(r, computeDigest) }
+
+func computeDigest(r io.Reader) (string, error) {
 	h := sha256.New()
 	buffer, _ := digestBuffers.Get().(*digestBuffer)
 	defer digestBuffers.Put(buffer)
