@@ -1,0 +1,141 @@
+//go:build linux || darwin
+
+package exec_test
+
+import (
+	"testing"
+
+	"github.com/settle-cm/settle/model/engine"
+)
+
+const sameInputs = "stable: inputs are unchanged"
+
+func TestFilesThatCountWithoutBeingListed(t *testing.T) {
+	const script = "inputs: src, command: sh run.sh"
+	for _, row := range []struct{ name, properties, edited, want string }{
+		{"the command's script", script, "run.sh", "would_run: its script run.sh changed"},
+		{"a sensitive script", script + ", sensitive: true", "run.sh", "would_run: its script changed"},
+		{"a listed script", "inputs: run.sh, command: sh run.sh", "run.sh", "would_run: input run.sh changed"},
+		{"not an excluded script", `inputs: [src, "!run.sh"], command: sh run.sh`, "run.sh", sameInputs},
+		{"not an installed program", "inputs: src, command: sh vendor/run.sh", "vendor/run.sh", sameInputs},
+		{"not a sourced file", "inputs: src, provider: shell, command: . ./run.sh", "run.sh", sameInputs},
+		{"a hidden file", `inputs: "src/**", command: "true"`, "src/.rc", "would_run: hidden input src/.rc changed"},
+		{"not a hidden file below *", `inputs: "src/*", command: "true"`, "src/.rc", sameInputs},
+	} {
+		t.Run(row.name, func(t *testing.T) {
+			t.Parallel()
+			w := newWorkdir(t, "src/a").withState()
+			w.write(row.edited, "true\n")
+			w.expect(w.walk(oneExec(row.properties), engine.Apply), firstRun)
+			w.expect(w.walk(oneExec(row.properties), engine.Preview), sameInputs)
+			w.write(row.edited, "true # edited\n")
+			w.expectStart(w.walk(oneExec(row.properties), engine.Preview), row.want)
+		})
+	}
+}
+
+func TestCommandThatEditsItsScriptRunsOnlyOnceMore(t *testing.T) {
+	t.Parallel()
+	w := newWorkdir(t, "src").withState()
+	w.write("run.sh", "echo '# more' >>run.sh\n")
+	yaml := oneExec("inputs: src, command: sh run.sh")
+	w.expectMessage(w.walk(yaml, engine.Apply), "its script run.sh changed while it ran: it will run again")
+	w.expectMessage(w.walk(yaml, engine.Apply), "changed during this run too, so it will not run again")
+	w.expect(w.walk(yaml, engine.Apply), sameInputs)
+}
+
+func TestFilesThatACommandWritesDoNotRunItAgain(t *testing.T) {
+	for name, properties := range map[string]string{
+		"a script that it creates": `inputs: src, provider: shell, command: "echo true >get.sh; sh get.sh"`,
+		"a hidden cache":           `inputs: "src/**", command: touch src/.cache`,
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			w := newWorkdir(t, "src/a").withState()
+			w.expect(w.walk(oneExec(properties), engine.Apply), firstRun)
+			w.expect(w.walk(oneExec(properties), engine.Apply), sameInputs)
+		})
+	}
+}
+
+func TestInheritedVariableInAShellText(t *testing.T) {
+	for _, row := range []struct {
+		name, next     string
+		isCI, isSecret bool
+		want, message  string
+	}{
+		{name: "a new value runs the command", next: "STAGE=live", want: "would_run: $STAGE changed"},
+		{name: "an unset variable does not", next: "OTHER=1", want: sameInputs},
+		{name: "nor does a secret", next: "STAGE=live", isSecret: true, want: sameInputs},
+		{name: "CI gets a note", next: "STAGE=live", isCI: true, want: sameInputs, message: "although $STAGE has"},
+	} {
+		t.Run(row.name, func(t *testing.T) {
+			t.Parallel()
+			w := newWorkdir(t, "src").withState()
+			w.world.InPipeline, w.world.IsSecretVariable = row.isCI, func(string, string) bool { return row.isSecret }
+			w.world.Environ = []string{"PATH=/usr/bin:/bin", "STAGE=test"}
+			yaml := oneExec("inputs: src, provider: shell, command: echo $STAGE")
+			w.expect(w.walk(yaml, engine.Apply), firstRun)
+			w.world.Environ[1] = row.next
+			o := w.walk(yaml, engine.Preview)
+			w.expectStart(o, row.want)
+			w.expectMessage(o, row.message)
+		})
+	}
+}
+
+func TestBuildRunsAgainAfterABuildThatItRequires(t *testing.T) {
+	t.Parallel()
+	const (
+		lib   = "- exec: [lib: {inputs: lib.c, generates: lib.a, command: cp lib.c lib.a}]\n"
+		alone = "inputs: app.c, generates: app, command: cp app.c app"
+	)
+	w := newWorkdir(t, "lib.c", "app.c").withState()
+	yaml := lib + oneExec(alone+", require: exec#lib")
+	w.expect(w.walk(yaml, engine.Apply), firstRun)
+	w.write("lib.c", "newer")
+	w.walk(lib, engine.Apply)
+	w.expect(w.walk(yaml, engine.Preview), "would_run: the outputs of exec#lib changed")
+	w.expect(w.walk(lib+oneExec(alone), engine.Preview), "would_run: the list of builds that it requires changed")
+}
+
+func TestAdviceOnInputsThatMatchNoFile(t *testing.T) {
+	const runs = "would_run: no earlier success"
+	for _, row := range []struct{ name, inputs, want, message string }{
+		{"a misspelled directory", `"sorce/*.c"`, "failed: no input matches a file, and the directory sorce of " +
+			`sorce/*.c is missing; did you mean "source/*.c"?`, ""},
+		{"an unknown directory", `"lib/*.c"`, "failed: no input matches a file, and the directory lib of " +
+			"lib/*.c is missing; correct the pattern", ""},
+		{"another item matches", `["lib/*.c", source]`, runs, "inputs lib/*.c matches no file"},
+		{"a guard tests for the directory", `"lib/*.c", onlyif: test -d lib`, "stable: onlyif", "matches no file"},
+		{"an exclusion hides the files", `["source/*.c", "!source"]`, runs, "an item with ! excludes its files"},
+		{"brackets in a name", `"pages/[id]/*.js"`, runs, `brackets are wildcards; write 'pages/\[id\]/*.js'`},
+		{"only directories", `"pages/*"`, runs, `only directories; write "pages/*/**"`},
+	} {
+		t.Run(row.name, func(t *testing.T) {
+			w := newWorkdir(t, "source/a.c", "pages/[id]/a.js").withState()
+			o := w.walk(oneExec(`command: "true", inputs: `+row.inputs), engine.Preview)
+			w.expectStart(o, row.want)
+			if row.message != "" {
+				w.expectMessage(o, row.message)
+			}
+		})
+	}
+}
+
+func TestSelfDirInAListOfInputs(t *testing.T) {
+	for _, row := range []struct{ name, properties, want string }{
+		{"is relative in the project", `inputs: "${self.dir}/src/*"`, "would_run: input src/a changed"},
+		{"can exclude", `inputs: ["src/*", "!${self.dir}/src/a"]`, sameInputs},
+		{"stays absolute elsewhere", `cwd: /, inputs: "${self.dir}/src/*"`, "would_run: input DIR/src/a changed"},
+	} {
+		t.Run(row.name, func(t *testing.T) {
+			t.Parallel()
+			w := newWorkdir(t, "src/a", "src/b").withState()
+			yaml := oneExec(`command: "true", ` + row.properties)
+			w.expect(w.walk(yaml, engine.Apply), firstRun)
+			w.write("src/a", "newer")
+			w.expect(w.walk(yaml, engine.Preview), row.want)
+		})
+	}
+}
