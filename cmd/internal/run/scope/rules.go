@@ -16,6 +16,9 @@ type Rules struct {
 	// VerifiesSelection runs the health checks that cover the selected resources, and rolls back by their `covers`.
 	// Without it, a partial run is never rolled back.
 	VerifiesSelection bool
+	// SkipsPlainUndo writes no undo record and runs no built-in health check if the manifest has only plain commands,
+	// and no undo record exists; see supervisor/plain.go.
+	SkipsPlainUndo bool
 	// KeepsOtherHolds leaves the undo holds of unselected resources as they are, also after a lockout.
 	KeepsOtherHolds bool
 	// OffersTerminalToUndo lets the commands of an automatic rollback read the terminal.
@@ -41,7 +44,7 @@ func TaskRules() Rules {
 	return Rules{
 		ReleasesLockEarly: true, SharesStateWithCheckouts: true, SurvivesFullDisk: true,
 		IsAlwaysPartial: true, ImpliesFailFast: true,
-		VerifiesSelection: true, KeepsOtherHolds: true, OffersTerminalToUndo: true,
+		VerifiesSelection: true, SkipsPlainUndo: true, KeepsOtherHolds: true, OffersTerminalToUndo: true,
 		SkipsAlerts: true, SkipsFaultyCopies: true, WarnsOfUnmet: true,
 		PrintsNotesFirst: true, ShowsChecksAsCommands: true,
 		IsTask: true,

@@ -15,22 +15,31 @@ import (
 // several open records.
 
 // ListOpen returns the readable records that are unverified or have an unfinished rollback, the newest first.
-func (s Store) ListOpen() (open []*Record) {
+// It does not read the record known again, which may be nil.
+func (s Store) ListOpen(known *Record) (open []*Record) {
 	names, _ := s.list() // FindOpen reports errors
 	for _, name := range names {
 		if !strings.HasSuffix(name, openSuffix) {
 			continue
 		}
-		if r, err := s.read(name); err == nil {
+		if known != nil && name == filepath.Base(known.log.dir) {
+			open = append(open, known)
+		} else if r, err := s.read(name); err == nil {
 			open = append(open, r)
 		}
 	}
 	return open
 }
 
+// IsEmpty reports whether the store has no record, open or closed.
+func (s Store) IsEmpty() bool {
+	names, err := s.list()
+	return err == nil && len(names) == 0
+}
+
 // CloseAll closes every open record.
 func (s Store) CloseAll() (err error) {
-	for _, r := range s.ListOpen() {
+	for _, r := range s.ListOpen(nil) {
 		err = errors.Join(err, s.Close(r))
 	}
 	return err
@@ -39,7 +48,7 @@ func (s Store) CloseAll() (err error) {
 // ListUnverified returns the runs that have changed something that a rollback could restore, and were interrupted or killed
 // before their health checks had finished.
 func (s Store) ListUnverified() (runs []string) {
-	for _, r := range s.ListOpen() {
+	for _, r := range s.ListOpen(nil) {
 		if r.Verdict == VerdictNone && r.canRestore() {
 			runs = append(runs, r.Runs...)
 		}

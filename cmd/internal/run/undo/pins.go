@@ -43,6 +43,29 @@ func (r *Record) findPins() map[string]string {
 	return pins
 }
 
+// AffectsLaterRollback reports whether the record could affect the rollback of a later run that continues it. That is
+// the case if the record has something to restore or a command with `pins`, or if a restorable resource of whole
+// depends on an irreversible change, as a deployment depends on a migration.
+func (r *Record) AffectsLaterRollback(whole *model.Manifest, isRestorable func(*model.Resource) bool) bool {
+	isPinning := map[string]bool{}
+	for _, s := range r.listSteps() {
+		if len(s.Pins) > 0 {
+			return true
+		}
+		isPinning[s.ID] = isPinning[s.ID] || r.isPinning(s)
+	}
+	isPinned := make([]bool, len(whole.Resources))
+	for _, n := range whole.Order {
+		declared := &whole.Resources[n]
+		followsPin := slices.ContainsFunc(declared.Upstream, func(e model.Edge) bool { return isPinned[e.On] })
+		isPinned[n] = followsPin || isPinning[declared.ID()]
+		if isPinned[n] && isRestorable(declared) {
+			return true
+		}
+	}
+	return r.canRestore()
+}
+
 // pinRelated adds the resources in pinning to pins, with all their dependencies and dependents. edges has the direct
 // dependencies by id.
 func pinRelated(pins map[string]string, pinning []string, edges map[string][]string) {

@@ -1,0 +1,22 @@
+package supervisor
+
+import (
+	"slices"
+
+	"github.com/settle-cm/settle/cmd/internal/run/undo"
+	"github.com/settle-cm/settle/model"
+)
+
+// isPlainTask reports whether the run is a task for which no rollback is possible: the manifest has only commands
+// without `undo`, and neither `checks` nor `access`. The store has to be empty too, because the record of a command,
+// such as a migration, blocks the rollback of earlier runs.
+func (s *Supervisor) isPlainTask(records undo.Store) bool {
+	whole := s.run.Project.Whole
+	if !s.run.Rules.SkipsPlainUndo || whole.Access != nil || len(whole.Checks) > 0 {
+		return false
+	}
+	return !slices.ContainsFunc(whole.Resources, mayBeRestored) && records.IsEmpty()
+}
+
+// mayBeRestored reports whether a rollback would restore r, or refresh it.
+func mayBeRestored(r model.Resource) bool { return isRestorable(&r) || r.Undo.Refresh != nil }
