@@ -16,7 +16,7 @@ func (r *Resource) IsDisabled() bool { return r.Off != nil && !r.awaitsRequest()
 
 // names reports whether Only has the id or the alias of r.
 func (s Selection) names(r *Resource) bool {
-	return slices.Contains(s.Only, r.ID()) || r.Alias != "" && slices.Contains(s.Only, r.AliasID())
+	return s.only[r.ID()] || r.Alias != "" && s.only[r.AliasID()]
 }
 
 // markRequested marks the commands with `on_request` that Only names, and those that they require.

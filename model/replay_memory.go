@@ -26,7 +26,7 @@ func (f *replayState) toMemory() Memory {
 			m.FailedIn[refresh.By] = run
 		}
 	}
-	m.Creations = slices.DeleteFunc(f.creations.list, func(c *Creation) bool { return c == nil })
+	m.Creations = slices.DeleteFunc(slices.Clone(f.creations.list), func(c *Creation) bool { return c == nil })
 	if len(f.remains) > 0 {
 		m.Remains = f.remains
 	}
@@ -39,7 +39,7 @@ func (f *replayState) toMemory() Memory {
 	if len(f.refreshAttempts) > 0 {
 		m.RefreshAttempts = f.refreshAttempts
 	}
-	m.Suspended = f.creations.suspended
+	m.Suspended = slices.Clone(f.creations.suspended)
 	m.indexOwed()
 	return m
 }

@@ -103,6 +103,23 @@ func TestAShorterJournalSaysTheSame(t *testing.T) {
 	}
 }
 
+func TestAReplayerAgreesWithReplay(t *testing.T) {
+	t.Parallel()
+	for seed := range uint64(500) {
+		facts := randomFacts(rand.New(rand.NewPCG(seed, 1)))
+		var replayer Replayer
+		for n := range facts {
+			if n+1 < len(facts) && facts[n+1].Kind != RecordRun { // an attempt may be running
+				continue
+			}
+			want, got := ReplayAt(facts[:n+1], Present{Boot: "boot 1"}), replayer.Advance(facts[:n+1], "boot 1")
+			if diff := cmp.Diff(want, got, sameMemory); diff != "" {
+				t.Fatalf("seed %d, after %d records (-want +got):\n%s", seed, n+1, diff)
+			}
+		}
+	}
+}
+
 // slowDebts is Replay's sentence about debts, word by word and slow: for
 // each fact that charges, each subscriber is owed until it next succeeds or is
 // settled or forgotten.

@@ -11,6 +11,8 @@ type Selection struct {
 
 	// Reloads are the ids of the resources that settle task selects without their dependencies.
 	Reloads map[string]bool `json:"-"`
+
+	only map[string]bool // Only as a set, during Select
 }
 
 // SelectsAll reports whether the selection is that of all resources.
@@ -27,6 +29,10 @@ func (s Selection) SelectsAll() bool { return len(s.Only)+len(s.Tags)+len(s.Skip
 func (s Selection) Select(m *Manifest) *Manifest {
 	if s.SelectsAll() {
 		return m
+	}
+	s.only = make(map[string]bool, len(s.Only))
+	for _, id := range s.Only {
+		s.only[id] = true
 	}
 	selected := s.markSelected(m)
 	if len(s.Tags) > 0 {

@@ -25,10 +25,11 @@ type Journal struct {
 	dirty         bool           // written and not synced
 	cached        model.Memory   // the replay of the first cachedCount records
 	cachedCount   int
-	err           error // of a write: later records could be lost, so none is accepted
-	synced        int64 // bytes that survive a power loss
-	marked        int64 // the last synced that a record names
-	markedAt      int64 // size of the journal when it did
+	replayer      model.Replayer // see Advance
+	err           error          // of a write: later records could be lost, so none is accepted
+	synced        int64          // bytes that survive a power loss
+	marked        int64          // the last synced that a record names
+	markedAt      int64          // size of the journal when it did
 
 	// the file's methods, except in tests of a failing disk
 	write func([]byte) (int, error)
@@ -188,6 +189,14 @@ func (j *Journal) Memory() model.Memory {
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	return j.memory()
+}
+
+// Advance is like Memory, but replays only the records that were added since its last call. It modifies the result
+// of that call, so no resource may be running.
+func (j *Journal) Advance() model.Memory {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	return j.replayer.Advance(j.records, j.store.Boot)
 }
 
 // memory replays the records, unless no record was added since the last call: a

@@ -36,6 +36,9 @@ func listAboveKept(m *model.Manifest) map[string]bool {
 // listMissingKept returns new records for the `keep: true` paths that have none. If the manifest purges nothing, only
 // directories get a record, to protect their data from a future purge.
 func (p *Records) listMissingKept() (missing []*model.Creation) {
+	if p.Options.SkipsKept {
+		return nil
+	}
 	m := p.Options.Whole
 	recorded := sync.OnceValue(p.listRecordedKept)
 	hasPurge := sync.OnceValue(func() bool {

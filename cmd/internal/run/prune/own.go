@@ -53,10 +53,10 @@ func isOfContent(c *model.Creation) bool {
 }
 
 // ListNewlyOwned returns, by resource id, the files and symlinks that have `own: true` but are not yet recorded as owned.
-func (p *Records) ListNewlyOwned() map[string]string {
+func (p *Records) ListNewlyOwned(selected []model.Resource) map[string]string {
 	paths := map[string]string{}
-	for i := range p.Options.Whole.Resources {
-		r := &p.Options.Whole.Resources[i]
+	for i := range selected {
+		r := &selected[i]
 		if !r.Prune.Own || r.Prune.Keep || r.IsDirectory() {
 			continue
 		}

@@ -39,6 +39,8 @@ type Options struct {
 	Origin string
 	Adopt  bool // --adopt: take over the objects of other manifests of the same name
 	Jobs   Jobs
+
+	SkipsKept bool // an earlier pass has added the records for the paths of Whole that have `keep: true`
 }
 
 // Records is the result of comparing the ownership records with the manifest.

@@ -229,11 +229,11 @@ func (s *Schedule) FindOwner(o model.Object, typ string, isPurge bool) string {
 // findWaitingOwner returns the owner of a path in s.protectedPaths at or below o, or "". If there are several, it returns the
 // smallest id.
 func (s *Schedule) findWaitingOwner(o model.Object) (id string) {
-	if o.Kind != model.ObjectPath || len(s.protectedPaths) == 0 {
+	if o.Kind != model.ObjectPath || len(s.protectedPaths()) == 0 {
 		return ""
 	}
 	dir := s.Records.Options.EvalSymlinks(o.Name)
-	for name, owner := range s.protectedPaths {
+	for name, owner := range s.protectedPaths() {
 		if disk.IsWithin(name, dir) && (id == "" || owner < id) {
 			id = owner
 		}

@@ -14,6 +14,9 @@
 package schedule
 
 import (
+	"slices"
+	"sync"
+
 	"github.com/settle-cm/settle/cmd/internal/run/prune"
 	"github.com/settle-cm/settle/model"
 )
@@ -52,8 +55,8 @@ type Schedule struct {
 	IsLast   bool
 
 	failedFact     *model.Fact
-	pairFacts      map[int][]string  // see mapPairFacts
-	protectedPaths map[string]string // see listWaitingPaths
+	pairFacts      map[int][]string         // see mapPairFacts
+	protectedPaths func() map[string]string // see listWaitingPaths
 	removalOf      map[*prune.Leftover]*Removal
 	closingOf      map[model.Object]*Removal // the Removals that expire an account
 }
@@ -118,7 +121,11 @@ func New(in Input) *Schedule {
 	opts.Veto = s.findVeto()
 	opts.Prune = opts.Prune && s.IsLast
 	s.Records = prune.Review(opts)
-	s.protectedPaths = s.listWaitingPaths(waiting)
+	s.protectedPaths = sync.OnceValue(func() map[string]string { return s.listWaitingPaths(waiting) })
+	isNoCommand := func(r model.Resource) bool { return r.Exec == nil }
+	if !in.IsPartial || slices.ContainsFunc(in.Selected.Resources, isNoCommand) {
+		s.protectedPaths() // resolve the symlinks before the first change; commands alone never need the paths
+	}
 
 	s.Nodes = make([]Node, len(in.Selected.Resources))
 	for n := range s.Nodes {

@@ -10,8 +10,14 @@ import (
 // MarkKnown sets IsKnown on each resource of a role, unless the resource and all role instances that declare it are new on
 // this machine. Reports fold only unmarked resources, so a drift correction or a file that a role update adds keeps its row.
 func (r *Run) MarkKnown(resources []model.Resource) {
-	r.findExistingInstances(slices.Concat(listOfRoles(r.FindWhole().Resources), listOfRoles(resources)))
-	for _, resource := range listOfRoles(resources) {
+	ofRoles := listOfRoles(resources)
+	if whole := r.FindWhole(); whole != r.scanned {
+		r.scanned = whole
+		r.findExistingInstances(slices.Concat(listOfRoles(whole.Resources), ofRoles))
+	} else if ofRoles != nil {
+		r.findExistingInstances(ofRoles)
+	}
+	for _, resource := range ofRoles {
 		resource.Origin.IsKnown = r.IsKnown(resource.ID()) || slices.ContainsFunc(resource.Origin.Instances, func(id string) bool { return r.exists[id] })
 	}
 }

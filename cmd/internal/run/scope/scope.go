@@ -59,9 +59,10 @@ type Run struct {
 	// Set by package lockout.
 	HasLogin bool // a fresh ssh login, possibly as another user, can detect a lockout
 
-	unmet  unmetList       // see AddUnmet
-	known  map[string]bool // cache for IsKnown
-	exists map[string]bool // by the id of a role instance: it was on the machine before this run; see MarkKnown
+	unmet   unmetList       // see AddUnmet
+	known   map[string]bool // cache for IsKnown
+	exists  map[string]bool // by the id of a role instance: it was on the machine before this run; see MarkKnown
+	scanned *model.Manifest // the whole manifest whose role instances exists has
 }
 
 // State returns the manifest's state store. Its Dir is "" for a run without state.

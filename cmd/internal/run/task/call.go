@@ -36,6 +36,7 @@ type Call struct {
 	typed      []string        // the ids and the patterns on the command line
 	selections []selection     // see steps.go
 	named      map[string]bool // see IsNamed
+	index      *index          // see indexOf
 
 	hasUndo map[string]bool // see HasUndoCommand
 }
@@ -57,10 +58,10 @@ func (c *Call) addNamed(ids []string) {
 
 // listMembers returns names and, for each group, the ids of the resources that it requires, also through nested groups.
 func listMembers(m *model.Manifest, names []string) (ids []string) {
-	isMember := make([]bool, len(m.Resources))
+	isMember, isNamed := make([]bool, len(m.Resources)), newSet(names)
 	for _, n := range slices.Backward(m.Order) {
 		r := &m.Resources[n]
-		if !isMember[n] && !slices.Contains(names, r.ID()) {
+		if !isMember[n] && !isNamed[r.ID()] {
 			continue
 		}
 		ids = append(ids, r.ID())
@@ -71,6 +72,14 @@ func listMembers(m *model.Manifest, names []string) (ids []string) {
 		}
 	}
 	return ids
+}
+
+func newSet(ids []string) map[string]bool {
+	set := make(map[string]bool, len(ids))
+	for _, id := range ids {
+		set[id] = true
+	}
+	return set
 }
 
 // find returns the resource of m with this id, or nil.

@@ -18,7 +18,7 @@ func (s *Selections) forgetFacts(ctx context.Context, items []*item) {
 		return
 	}
 	var used []string
-	names := listNames(expand(unread.Whole, matchIn(unread.Whole, items)))
+	names := listNames(expand(newIndex(unread.Whole), matchIn(unread.Whole, items)))
 	for _, resource := range (model.Selection{Only: names}).Select(unread.Whole).Resources {
 		if w, waits := resource.Spec.(*model.Waiting); waits {
 			used = append(used, w.Facts...)

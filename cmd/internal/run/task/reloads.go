@@ -123,12 +123,10 @@ func mapOpeners(whole *model.Manifest) map[string][]string {
 
 // selectCurrent returns the resources of the current selection: its names, their dependencies, and the reloads.
 func (s *Selections) selectCurrent() *model.Manifest {
-	selectNames := func() *model.Manifest {
-		return model.Selection{Only: s.names, Reloads: s.reloads}.Select(s.run.Project.Whole)
-	}
-	m := selectNames()
+	whole := s.call.indexOf(s.run.Project.Whole)
+	m := whole.selectNames(s.names, s.reloads)
 	if s.addReloads(m) {
-		return selectNames()
+		return whole.selectNames(s.names, s.reloads)
 	}
 	return m
 }

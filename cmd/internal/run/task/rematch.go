@@ -50,7 +50,7 @@ func (s *Selections) expandWithFacts(ctx context.Context, items []*item) ([]sele
 	p := s.run.Project
 	for {
 		err := s.run.LoadAgain(ctx) // also discards what types have cached
-		selections := expand(p.Whole, matchIn(p.Whole, items))
+		selections := expand(s.call.indexOf(p.Whole), matchIn(p.Whole, items))
 		var awaited []string
 		for _, t := range selections {
 			for _, id := range t.names {
@@ -126,8 +126,9 @@ func (s *Selections) explainEmpty(t selection) {
 
 // rememberTyped adds the names on the command line to s.reportable, so that FailName has a row even if a later load lacks them.
 func (s *Selections) rememberTyped() {
+	whole := s.run.Project.Whole
 	for _, id := range s.call.typed {
-		if r := find(s.run.Project.Whole, selectTyped(s.run.Project.Whole, id).IDs[0]); r != nil {
+		if r := s.call.indexOf(whole).find(selectTyped(whole, id).IDs[0]); r != nil {
 			s.reportable = append(s.reportable, *r)
 		}
 	}

@@ -81,7 +81,7 @@ func (c *Call) findSwapsInSelections(p *scope.Project) (problems model.Problems)
 		if t.isEmpty {
 			continue
 		}
-		m := model.Selection{Only: t.names}.Select(p.Whole)
+		m := c.indexOf(p.Whole).selectNames(t.names, nil)
 		var concurrent map[string]bool
 		if i == len(c.selections)-1 {
 			concurrent = c.findConcurrentPhase(p.Whole, m, &model.Memory{})

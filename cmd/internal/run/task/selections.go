@@ -16,12 +16,13 @@ import (
 // with the options of Configure, and calls End.
 type Selections struct {
 	// These describe the current selection.
-	manifest *model.Manifest // the named commands and their dependencies
-	names    []string        // the ids of the named commands
-	members  []string        // see listMembers
-	reloads  map[string]bool // see model.Selection
-	index    int             // in Call.selections; -1 before the first
-	firstTag int             // engine.Options.TagOffset of the current pass
+	manifest  *model.Manifest // the named commands and their dependencies
+	names     []string        // the ids of the named commands
+	members   []string        // see listMembers
+	memberSet map[string]bool
+	reloads   map[string]bool // see model.Selection
+	index     int             // in Call.selections; -1 before the first
+	firstTag  int             // engine.Options.TagOffset of the current pass
 
 	latest     []model.Result          // of the selection that has ended last
 	isComplete bool                    // the last selection has succeeded
@@ -31,6 +32,8 @@ type Selections struct {
 	underLock  map[string]model.Result // nil until that phase starts; then the other results of its selection
 	lacksLock  atomic.Bool             // a call without the lock has stopped at a resource that needs it
 
+	shown     sharedDisplay
+	onlyExec  *model.Manifest // the run's selection, once needsReload has found only plain exec resources in it
 	plan      reloadPlan
 	call      *Call
 	run       *scope.Run
@@ -57,7 +60,7 @@ func (s *Selections) Next(ctx context.Context) (done map[string]model.Result, ha
 	for s.HasNext() {
 		if s.index++; s.index == 0 {
 			s.rememberTyped()
-		} else if needsReload(s.run.Project) {
+		} else if s.needsReload() {
 			if err := s.expandAgain(ctx); err != nil {
 				s.FailName(err)
 				return nil, false
@@ -81,9 +84,13 @@ func (s *Selections) Resources() *model.Manifest { return s.manifest }
 
 // needsReload reports whether an earlier selection may have changed what a load finds: a fact, the matches of
 // files(), or what a type other than exec has cached.
-func needsReload(p *scope.Project) bool {
+func (s *Selections) needsReload() bool {
+	p := s.run.Project
 	isOther := func(r model.Resource) bool { return r.Exec == nil || len(r.Origin.Instances) > 0 }
-	return p.Facts.HasRead() || len(p.Files.Listed) > 0 || slices.ContainsFunc(p.Manifest.Resources, isOther)
+	if s.onlyExec != p.Manifest && !slices.ContainsFunc(p.Manifest.Resources, isOther) {
+		s.onlyExec = p.Manifest
+	}
+	return p.Facts.HasRead() || len(p.Files.Listed) > 0 || s.onlyExec != p.Manifest
 }
 
 // Reselect updates the selection after facts are read, which may add members to a group. previous is the whole
@@ -100,6 +107,7 @@ func (s *Selections) Reselect(previous *model.Manifest) {
 func (s *Selections) use(m *model.Manifest) {
 	orderReloads(m, s.reloads)
 	s.manifest, s.members = m, listMembers(m, s.names)
+	s.memberSet = newSet(s.members)
 	s.call.addNamed(s.members)
 	s.call.addUndoCommands(m)
 	if named := find(m, s.names[0]); named != nil && !s.HasNext() && s.call.IsServer(named) {
@@ -108,7 +116,7 @@ func (s *Selections) use(m *model.Manifest) {
 }
 
 // isMember reports whether the selection names a resource, directly or through a group.
-func (s *Selections) isMember(id string) bool { return slices.Contains(s.members, id) }
+func (s *Selections) isMember(id string) bool { return s.memberSet[id] }
 
 // HasActed reports whether a resource has acted in a finished selection.
 func (s *Selections) HasActed(id string) bool { return s.results[id].Acted }
@@ -127,6 +135,9 @@ func (s *Selections) Configure(opts *engine.Options, pass Pass, show Display) {
 	opts.TagOffset, s.firstTag = pass.UsedTags, pass.UsedTags
 	if s.isForced() {
 		opts.Forced = s.members
+	}
+	if s.HasNext() && !s.isForced() && s.hasOnlyPlainCommands() {
+		opts.Journal = &plainJournal{Journal: opts.Journal}
 	}
 	for _, wrap := range slices.Backward(s.listWrappers()) {
 		opts.Act = wrap(opts.Act)
@@ -195,6 +206,7 @@ func (s *Selections) End(results []model.Result, isStopped bool) (goesOn bool) {
 
 // Finish returns one result for each selected resource, which describes all selections.
 func (s *Selections) Finish() map[string]model.Result {
+	s.shown = sharedDisplay{} // the pass for the report replaces the display
 	s.keepRemovedForReport()
 	done := map[string]model.Result{}
 	for id := range s.run.Project.Manifest.ListIDs() {

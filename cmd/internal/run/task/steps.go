@@ -33,7 +33,7 @@ type selection struct {
 func (c *Call) ExpandSteps(m *model.Manifest) []string {
 	c.selections, c.named = nil, map[string]bool{}
 	for _, id := range c.typed {
-		c.selections = append(c.selections, expand(m, []*item{{Step: selectTyped(m, id)}})...)
+		c.selections = append(c.selections, expand(c.indexOf(m), []*item{{Step: selectTyped(m, id)}})...)
 	}
 	names := listNames(c.selections)
 	c.addNamed(listMembers(m, names))
@@ -59,20 +59,20 @@ func listNames(selections []selection) (names []string) {
 
 // expand returns the selections of the last of items. Its commands share a selection, and its groups with `steps`
 // follow. A pattern skips its disabled matches, unless it has no other match.
-func expand(m *model.Manifest, items []*item) (selections []selection) {
+func expand(x *index, items []*item) (selections []selection) {
 	last := items[len(items)-1]
 	if len(last.IDs) == 0 {
 		return []selection{{names: []string{last.group}, items: items, isEmpty: true}}
 	}
 	var commands []string
 	for _, id := range last.IDs {
-		switch r := find(m, id); {
+		switch r := x.find(id); {
 		case r != nil && r.IsDisabled():
-		case r == nil || !hasSteps(r) || listAwaitedFacts(m, r) != nil:
+		case r == nil || !hasSteps(r) || listAwaitedFacts(x.whole, r) != nil:
 			commands = append(commands, id)
 		default:
 			for i, step := range r.Steps() {
-				selections = append(selections, expand(m, slices.Concat(items, []*item{{Step: step, group: id, index: i}}))...)
+				selections = append(selections, expand(x, slices.Concat(items, []*item{{Step: step, group: id, index: i}}))...)
 			}
 		}
 	}

@@ -19,7 +19,7 @@ import (
 // findPackaged looks up which packages contain the files that newly have `own: true`. It runs before the first resource, so
 // that plan and apply get the same result.
 func (w *Walk) findPackaged(ctx context.Context) {
-	paths := w.pruning.records.ListNewlyOwned()
+	paths := w.pruning.records.ListNewlyOwned(w.declared)
 	if len(paths) == 0 || w.opts.Engine.SkipGuards {
 		return
 	}

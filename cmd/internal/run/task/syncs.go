@@ -1,0 +1,50 @@
+package task
+
+import (
+	"slices"
+	"sync/atomic"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/engine"
+)
+
+// plainJournal omits the sync at the end of a selection if its records only show which processes were running. A power
+// failure ends those processes, so it loses nothing. The end of the run syncs the records.
+type plainJournal struct {
+	engine.Journal
+	needsSync atomic.Bool
+}
+
+// Append implements engine.Journal.
+func (j *plainJournal) Append(records []model.Record, durable bool) error {
+	for n := range records {
+		if !isPlainRecord(&records[n], durable) {
+			j.needsSync.Store(true)
+		}
+	}
+	return j.Journal.Append(records, durable && j.needsSync.Load())
+}
+
+// isPlainRecord reports whether a later run decides the same without this record of a plain command.
+func isPlainRecord(r *model.Record, durable bool) bool {
+	switch r.Kind {
+	case model.RecordBegan:
+		return !durable
+	case model.RecordEnded:
+		return !r.IsOutputLost && (r.End == model.EndChanged || r.End == model.EndStable)
+	}
+	return r.Kind == model.RecordProcess
+}
+
+// hasOnlyPlainCommands reports whether the current selection has only commands for which the journal stores nothing,
+// and has nothing stored that their success would clear.
+func (s *Selections) hasOnlyPlainCommands() bool {
+	memory := s.run.Memory
+	return !slices.ContainsFunc(s.manifest.Resources, func(r model.Resource) bool {
+		if r.Exec == nil || r.Pair != nil || r.Publishes() {
+			return true
+		}
+		hasStored := len(memory.OwedTo(&r)) > 0 || memory.UnfinishedIn(&r) != "" || memory.LostOutputs[r.ID()]
+		return hasStored || r.Spec.About().Creates
+	})
+}
