@@ -43,8 +43,10 @@ var faults = map[string]string{
 		"stores, such as command.argv or command.env. A new field of stored needs omitempty, and a line in restore",
 	row: "a plan does not show it. If the property adds an argument, append the argument to command.text.filled and command.text.line " +
 		"while decoding: command.show uses text.line if the command contains a secret. " +
+		"If it sets a variable, add only the name to Surroundings.Variables. " +
 		"For any other property, add a string to model.Surroundings, set it while decoding, " +
-		"and list it in listSurroundings in cmd/internal/report/render/brief.go",
+		"and list it in listSurroundings in cmd/internal/report/render/brief.go. " +
+		"The value may be a secret, so also list it in model/redact.go and, for `sensitive`, in redactAll",
 	redaction: "a token is not redacted. Pass each variable in CommandStart.Environ (for exec: decode it into command.env) or in " +
 		"About.Shown.Environ, and put only names into model.Surroundings",
 	restore: "the undo runs differently from the command. Copy the value in both subject and restore in resources/exec/undo.go",
@@ -165,7 +167,7 @@ func (x *trial) require(effect, when string) {
 
 func (x *trial) fail(effect, when string) {
 	x.t.Helper()
-	x.t.Errorf("%s lacks the effect %q %s:\n%s.\nIf that is intended, leave it out of Effects, and give the reason in Gaps.",
+	x.t.Errorf("%s lacks the effect %q %s:\n%s.\nIf that is intended, give the reason in Gaps, and do not list it in Effects.",
 		x.property, effect, when, faults[effect])
 }
 
