@@ -79,16 +79,6 @@ func (m *Messages) Merge(other Messages) {
 	*m = all
 }
 
-// WithFlagsOf returns a copy of m in which a message has IsAlert or IsOnce only if the same text has it in other.
-func (m Messages) WithFlagsOf(other Messages) Messages {
-	copied, alerts, once := slices.Clone(m), other.Alerts(), other.Once()
-	for i := range copied {
-		c := &copied[i]
-		c.IsAlert, c.IsOnce = c.Kind == MessageNote && slices.Contains(alerts, c.Text), slices.Contains(once, c.Text)
-	}
-	return copied
-}
-
 // Warnings returns the texts of the warnings.
 func (m Messages) Warnings() []string {
 	return m.listTexts(func(message Message) bool { return message.Kind == MessageWarning })

@@ -21,8 +21,6 @@ func TestMessages(t *testing.T) {
 		{"a note for one apply", func(m *model.Messages) { m.NoteOnce("a") }, "[w] [n a] [] [a]"},
 		{"only notes become alerts", func(m *model.Messages) { m.MarkAlerts([]string{"w", "n"}) }, "[w] [n] [n] []"},
 		{"a merge repeats only warnings", func(m *model.Messages) { m.Merge(flagged) }, "[w w] [n] [n] [w]"},
-		{"flags are copied", func(m *model.Messages) { *m = m.WithFlagsOf(flagged) }, "[w] [n] [n] [w]"},
-		{"flags are dropped", func(m *model.Messages) { *m = flagged.WithFlagsOf(*m) }, "[w] [n] [] []"},
 	} {
 		shared := append(make(model.Messages, 0, 4), model.NewMessages([]string{"w"}, []string{"n"})...)
 		before := fmt.Sprint(shared[:cap(shared)])

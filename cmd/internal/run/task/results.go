@@ -28,14 +28,23 @@ func mergeResults(earlier, latest model.Result) model.Result {
 	if earlier.Acted && latest.Acted {
 		merged.Duration += earlier.Duration
 	}
-	warnings := joinDistinct(earlier.Warnings(), latest.Warnings())
-	notes := joinDistinct(earlier.Notes(), latest.Notes())
-	merged.Messages = model.NewMessages(warnings, notes).WithFlagsOf(merged.Messages)
+	merged.Messages = mergeMessages(earlier.Messages, latest.Messages)
 	return merged
 }
 
-func joinDistinct(a, b []string) []string {
-	return slices.Concat(a, slices.DeleteFunc(slices.Clone(b), func(text string) bool { return slices.Contains(a, text) }))
+// mergeMessages adds latest to earlier. A message that earlier already has is not repeated, but gains the new flags.
+func mergeMessages(earlier, latest model.Messages) model.Messages {
+	merged := slices.Clone(earlier)
+	for _, next := range latest {
+		i := slices.IndexFunc(earlier, func(m model.Message) bool { return m.Kind == next.Kind && m.Text == next.Text })
+		if i < 0 {
+			merged = append(merged, next)
+			continue
+		}
+		merged[i].IsAlert = merged[i].IsAlert || next.IsAlert
+		merged[i].IsOnce = merged[i].IsOnce || next.IsOnce
+	}
+	return merged
 }
 
 // explainIdle returns why no command of the finished selection's name has run, or "".
