@@ -81,7 +81,8 @@ func (f *file) sumGoal(goal string, c *comparison) string {
 	return hex.EncodeToString(h.Sum(nil))
 }
 
-// addTargets adds the entries below the directory to r as undo targets. r is nil if the directory itself needs no change.
+// addTargets adds the entries below the directory to r as undo targets. r is nil if the directory itself needs no
+// change.
 func (t *treeAttribute) addTargets(r *model.Reversal, paths []string) *model.Reversal {
 	r = cmp.Or(r, &model.Reversal{})
 	if r.Goal != "" { // distinguish this from a change of the directory alone

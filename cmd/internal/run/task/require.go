@@ -115,7 +115,8 @@ func FindSwaps(whole *model.Manifest) (problems model.Problems) {
 		}
 		call := &Call{selections: []selection{{names: []string{r.ID()}}}}
 		m := model.Selection{Only: call.selections[0].names}.Select(whole)
-		if s := newRunOrder(m, call.findConcurrentPhase(whole, m, &model.Memory{})).findSwap(find(m, r.ID())); s != nil {
+		order := newRunOrder(m, call.findConcurrentPhase(whole, m, &model.Memory{}))
+		if s := order.findSwap(find(m, r.ID())); s != nil {
 			problems = append(problems, s.describe(r))
 		}
 	}

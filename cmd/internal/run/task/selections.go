@@ -47,7 +47,8 @@ type Selections struct {
 func NewSelections(call *Call, run *scope.Run, explain func(line string)) *Selections {
 	return &Selections{
 		call: call, run: run, explain: explain, index: -1,
-		results: map[string]model.Result{}, usedFacts: map[string][]string{}, ranWith: map[string]map[string]model.Reading{},
+		results: map[string]model.Result{}, usedFacts: map[string][]string{},
+		ranWith: map[string]map[string]model.Reading{},
 	}
 }
 
