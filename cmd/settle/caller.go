@@ -84,5 +84,6 @@ func (u localUser) reportFailedPlan() {
 
 // newMasks returns a set that prints each mask again on GitHub, so that later workflow steps hide the value too.
 func (u localUser) newMasks(ci string) *redact.Set {
-	return &redact.Set{OnAdd: publish.NewPipeline(ci, u.app.err).HideSecrets, ReadsAzure: u.app.disablesAzure()}
+	hide := publish.NewPipeline(ci, u.app.err).HideSecrets
+	return &redact.Set{OnAdd: hide, OnRefuse: hide, ReadsAzure: u.app.disablesAzure()}
 }

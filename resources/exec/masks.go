@@ -2,8 +2,7 @@ package exec
 
 import "errors"
 
-var errTooManyMasks = errors.New("too many masks (the limit is 10,000 values, or fewer long values), " +
-	"so all further output is hidden")
+var errTooManyMasks = errors.New("too many masks")
 
 // watchMasks returns a function that fails if a mask was refused after the call of watchMasks.
 func (c *Commands) watchMasks() (check func() error) {

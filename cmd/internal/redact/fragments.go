@@ -98,7 +98,7 @@ const continuation = "..."
 // RedactLine is Redact for a line of output. It also hides a secret that lies across two pieces of a long line. It copies
 // nothing if the set is empty.
 func (s *Set) RedactLine(line []byte) []byte {
-	if s.current() == nil {
+	if s.isIdle() {
 		return line
 	}
 	const minPiece = 15 << 10 // lines are split near 16 KiB

@@ -2,6 +2,7 @@ package redact
 
 import (
 	"bytes"
+	"slices"
 	"strings"
 
 	"github.com/settle-cm/settle/model"
@@ -56,8 +57,11 @@ func (s *Set) CollectMasks(declared model.Redactor) model.Redactor {
 			if s.ReadsAzure {
 				values = append(values, FindAzureSecrets(complete)...)
 			}
-			for _, value := range values {
+			for i, value := range values {
 				if !s.admitMask(value) {
+					if s.OnRefuse != nil {
+						s.OnRefuse(slices.Compact(values[i:]))
+					}
 					break
 				}
 				// Declared secrets are replaced first. So if the value is user:SECRET@host, the set also needs user:***@host.
@@ -66,7 +70,7 @@ func (s *Set) CollectMasks(declared model.Redactor) model.Redactor {
 				}
 				s.Add(value)
 			}
-			if s.CountRefusedMasks() > 0 {
+			if s.hasRefused() {
 				return drop(text)
 			}
 			return redactMasks(redactDeclared(text, end), end)

@@ -24,6 +24,8 @@ import (
 type Set struct {
 	// OnAdd, if not nil, is called by Add with the values that were not yet in the set.
 	OnAdd func(values []string)
+	// OnRefuse, if not nil, is called with the masks that exceed the limits, and are therefore not added.
+	OnRefuse func(values []string)
 	// ReadsAzure makes CollectMasks also add the secrets that a command declares to Azure Pipelines. Set it only if settle
 	// disables Azure's logging commands, because Azure would otherwise get *** as the secret.
 	ReadsAzure bool
@@ -115,7 +117,11 @@ func (b *batch) stream() func(chunk []byte, end bool) []byte {
 }
 
 // Redact replaces each secret in text with ***, including a secret that was truncated or is already partly hidden.
+// Once s has refused a mask, Redact replaces the whole text, because it may contain the refused value.
 func (s *Set) Redact(text string) string {
+	if text != "" && s.hasRefused() {
+		return hiddenText
+	}
 	newest := s.current()
 	if newest == nil {
 		return text
@@ -128,7 +134,7 @@ func (s *Set) Redact(text string) string {
 
 // RedactResource returns r with the secrets redacted. It does not modify r.
 func (s *Set) RedactResource(r *model.ResourceReport) *model.ResourceReport {
-	if s.current() == nil {
+	if s.isIdle() {
 		return r
 	}
 	return &s.RedactReport(model.Report{Resources: []model.ResourceReport{*r}}).Resources[0]
@@ -145,10 +151,14 @@ func (s *Set) RedactReports(reports []model.Report) []model.Report {
 
 // RedactReport returns r with the secrets redacted. It does not modify the slices that r shares with the caller.
 func (s *Set) RedactReport(r model.Report) model.Report {
-	if s.current() == nil {
+	if s.isIdle() {
 		return r
 	}
 	redacted := r.Redacted(s.Redact)
+	if s.hasRefused() {
+		explainHidden(redacted.Resources)
+		return redacted
+	}
 	for i := range redacted.Resources {
 		resource := &redacted.Resources[i]
 		if resource.Truncated {
