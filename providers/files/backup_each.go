@@ -15,8 +15,7 @@ import (
 	"github.com/settle-cm/settle/model/disk"
 )
 
-// maxSynced is the number of entries up to which BackUpEach syncs each copy. Beyond it, one sync of the file system is
-// faster.
+// maxSynced is about the number of files at which one sync of the file system becomes faster than a sync of each file.
 const maxSynced = 16
 
 // BackUpEach is like Backup for many entries, but copies a directory without its contents. It skips an entry that is

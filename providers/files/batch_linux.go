@@ -44,8 +44,8 @@ func CanBatch(path string, n *disk.NewFile) bool {
 	return n.Was.Kind == disk.Missing || n.Was.Kind == disk.Regular && n.Was.Names == 1
 }
 
-// Put adds a file that CanBatch accepts, and calls Flush if the batch is full. done reports whether any path was
-// replaced, also when err is set. lost is as for the function Put.
+// Put adds a file that CanBatch accepts. If the directory is missing or its file system does not support batches, Put
+// writes the file at once. The results are as for the function Put. The caller has to call Flush if IsFull is true.
 func (b *Batch) Put(path string, n disk.NewFile) (done bool, lost []string, err error) {
 	dir := b.openDirectory(path)
 	if dir == nil {
@@ -57,10 +57,7 @@ func (b *Batch) Put(path string, n disk.NewFile) (done bool, lost []string, err 
 	}
 	b.pending = append(b.pending, f)
 	b.size += f.made.size
-	if b.isFull(f.made.hold) {
-		done, err = b.Flush()
-	}
-	return done, lost, err
+	return false, lost, nil
 }
 
 // openDirectory returns the directory of path, or nil if the file has to be written alone.
@@ -72,7 +69,7 @@ func (b *Batch) openDirectory(path string) *parent {
 	if err != nil {
 		return nil // the function Put creates the directory, or reports the error
 	}
-	if !hasReliableSyncfs(dir.fd) {
+	if !readFileSystemType(dir.fd).hasReliableSyncfs() {
 		dir.close()
 		return nil
 	}
@@ -83,27 +80,16 @@ func (b *Batch) openDirectory(path string) *parent {
 	return dir
 }
 
-// hasReliableSyncfs reports whether syncfs is known to be as durable as an fsync of each file. On FUSE and on some
-// network file systems, syncfs does not reach the server.
-func hasReliableSyncfs(fd int) bool {
-	var st unix.Statfs_t
-	if unix.Fstatfs(fd, &st) != nil {
-		return false
-	}
-	switch uint32(st.Type) {
-	case unix.EXT4_SUPER_MAGIC, unix.XFS_SUPER_MAGIC, unix.BTRFS_SUPER_MAGIC, unix.TMPFS_MAGIC,
-		unix.OVERLAYFS_SUPER_MAGIC:
-		return true
-	}
-	return false
-}
-
-// isFull reports whether the batch has reached a limit. The kernel assigns the lowest free descriptor, so newestFD
-// also counts the descriptors of parallel batches.
-func (b *Batch) isFull(newestFD int) bool {
+// IsFull reports whether the batch has reached a limit.
+func (b *Batch) IsFull() bool {
 	if len(b.pending)+len(b.dirs) >= maxBatchEntries || b.size >= maxBatchBytes {
 		return true
 	}
+	if len(b.pending) == 0 {
+		return false
+	}
+	// The kernel assigns the lowest free descriptor, so newestFD also counts the descriptors of parallel batches.
+	newestFD := b.pending[len(b.pending)-1].made.hold
 	var limit unix.Rlimit
 	return unix.Getrlimit(unix.RLIMIT_NOFILE, &limit) != nil || uint64(newestFD) >= limit.Cur/2
 }

@@ -39,7 +39,7 @@ func TestCanBatch(t *testing.T) {
 	}
 }
 
-// addToBatch adds a new file, and reports whether the batch has renamed any file.
+// addToBatch adds a new file, and reports whether the file was written at once.
 func addToBatch(t *testing.T, b *files.Batch, path, content string) bool {
 	t.Helper()
 	done, _, err := b.Put(path, disk.NewFile{Kind: disk.Regular, Content: text(content), Was: &disk.State{}})
@@ -77,9 +77,12 @@ func TestBatchEndsAtItsLimits(t *testing.T) {
 	t.Parallel()
 	for size, want := range map[int]int{1: 126, 1 << 20: 4} { // "a" and the directory count too
 		b, dir := startBatch(t)
-		added := 1
-		for added <= want && !addToBatch(t, b, filepath.Join(dir, strconv.Itoa(added)), strings.Repeat("x", size)) {
+		added := 0
+		for added <= want && !b.IsFull() {
 			added++
+			if addToBatch(t, b, filepath.Join(dir, strconv.Itoa(added)), strings.Repeat("x", size)) {
+				t.Fatal("Put has renamed files, so its error could be about another file")
+			}
 		}
 		if added != want {
 			t.Errorf("the batch ended after %d files of %d bytes, want %d", added, size, want)

@@ -15,5 +15,8 @@ func (*Batch) Put(path string, n disk.NewFile) (done bool, lost []string, err er
 	return Put(path, n)
 }
 
+// IsFull returns false.
+func (*Batch) IsFull() bool { return false }
+
 // Flush does nothing.
 func (*Batch) Flush() (done bool, err error) { return false, nil }

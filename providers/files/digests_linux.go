@@ -20,6 +20,9 @@ const (
 	clockTick = 20 * time.Millisecond
 )
 
+// A copy of minCachedCopySize fills a Batch, so the copy has its final name when CacheCopy opens it.
+const _ uint = minCachedCopySize - maxBatchBytes
+
 // fileVersion identifies the content of a file. It has the ctime, because a program can restore the mtime.
 type fileVersion struct {
 	device, inode uint64
@@ -51,7 +54,11 @@ func (v fileVersion) matches(r io.Reader) bool {
 // change it without a new ctime, through mmap or a write that is still running.
 func (v fileVersion) isStable(r io.Reader) bool {
 	file, isFile := r.(*os.File)
-	return isFile && v.age() >= clockTick && hasNoWriter(int(file.Fd()))
+	if !isFile || v.age() < clockTick {
+		return false
+	}
+	fd := int(file.Fd())
+	return readFileSystemType(fd).isLocalDisk() && hasNoWriter(fd)
 }
 
 func findDigest(v fileVersion) (digest string, ok bool) {
@@ -86,10 +93,11 @@ func CopyIfCached(to *os.File, from io.Reader) (string, error) {
 	if !isCached || !isFile {
 		return "", nil
 	}
-	if _, err := to.ReadFrom(source); err != nil {
+	copied, err := to.ReadFrom(source)
+	if err != nil {
 		return "", err
 	}
-	if v.matches(source) {
+	if copied == v.size && v.matches(source) {
 		return digest, nil
 	}
 	for _, file := range []*os.File{source, to} {

@@ -19,7 +19,7 @@ import (
 // in his directory that he may read as well.
 func OpenThrough(path string, flags int) (*os.File, error) {
 	if flags == os.O_RDONLY && unix.Geteuid() == 0 {
-		if fd, err := openToRead(path); err == nil { // there is no link to judge
+		if fd, err := openToRead(path); err == nil { // the path has no symlink, so no owner has to be checked
 			return os.NewFile(uintptr(fd), path), nil
 		}
 	}

@@ -22,6 +22,9 @@ func (f *file) put(c *comparison, n disk.NewFile, effect *model.Effect) (lost []
 	}
 	done, lost, err := put(c.path, n)
 	effect.Began = effect.Began || done
+	if err == nil && c.batch != nil && c.batch.IsFull() {
+		return lost, flush(c.batch, effect) // the error may be about an earlier file, so it gets no advice from c
+	}
 	return lost, f.adviseInPlace(c, err)
 }
 

@@ -29,6 +29,9 @@ for i in $(seq 20); do echo old $i >old/a/$i; echo new $i >new/a/$i; done
 for i in $(seq 130); do echo new $i >new/b/$i; done
 `
 
+// hasBatches is a script that succeeds if the file system gets batches.
+const hasBatches = `stat -f -c %T . | grep -q 'ext2\|xfs\|btrfs\|tmpfs'`
+
 // newTreeShop returns a directory in which the old version of treeManifest has been applied.
 func newTreeShop(t *testing.T) *shop {
 	t.Helper()
@@ -41,14 +44,17 @@ func newTreeShop(t *testing.T) *shop {
 	return s
 }
 
-// hitFile applies the new version, with a fault at the first such call on a path below root/tree.
-func (s *shop) hitFile(call, fault, path string) {
+// hitFile applies the new version, with a fault at the first such call on one of the paths below root/tree.
+// It writes the output of the run to the file "printed".
+func (s *shop) hitFile(call, fault string, paths ...string) {
 	s.Helper()
-	const script = `strace -f -b execve -qq -o trace -P "$(pwd -P)/root/tree/%s" -e trace=%s -e inject=%[2]s:%s ` +
-		"settle apply --var version=new"
-	s.run(fmt.Sprintf(script, path, call, fault))
+	script := fmt.Sprintf("strace -f -b execve -qq -o trace -e trace=%s -e inject=%[1]s:%s", call, fault)
+	for _, path := range paths {
+		script += ` -P "$(pwd -P)/root/tree/` + path + `"`
+	}
+	s.run(script + " settle apply --var version=new >printed 2>&1")
 	if _, code := s.run("grep -q 'INJECTED\\|killed by SIGKILL' trace"); code != 0 {
-		if _, code := s.run("stat -f -c %T . | grep -q 'ext2\\|xfs\\|btrfs\\|tmpfs\\|overlay'"); code != 0 {
+		if _, code := s.run(hasBatches); code != 0 {
 			s.Skip("the file system of the temporary directory gets no batches")
 		}
 		s.Fatalf("the fault was not injected:\n%s", &s.output)
@@ -114,4 +120,18 @@ func TestTreeSurvives(t *testing.T) {
 			c.next(s, first)
 		})
 	}
+}
+
+func TestTreeReportsAFailedBatchAfterAFailedFile(t *testing.T) {
+	tier.RequireLong(t, "it injects faults into a run")
+	if !hasStrace() {
+		t.Skip("needs strace")
+	}
+	t.Parallel()
+	s := newTreeShop(t)
+	if _, code := s.run(hasBatches); code != 0 {
+		t.Skip("the file system of the temporary directory gets no batches")
+	}
+	s.hitFile("write,renameat,renameat2", "error=EIO", "a", "b/.100.settle-new")
+	s.expect(0, "cat printed; grep -q 'tree/a/1' printed && grep -q 'tree/b/100' printed")
 }
