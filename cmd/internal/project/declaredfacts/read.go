@@ -215,6 +215,9 @@ func listWaiting(m *model.Manifest) map[int]*model.Waiting {
 // HasRead reports whether this run has read a fact.
 func (f *Facts) HasRead() bool { return len(f.read) > 0 }
 
+// HasAny reports whether this run has read a fact, or may read one later.
+func (f *Facts) HasAny() bool { return f.HasRead() || len(f.Unread) > 0 || len(f.unrequested) > 0 }
+
 // Without returns a copy of f that lacks the chosen facts among those that this run has read, so that they are read again.
 func (f *Facts) Without(isChosen func(id string) bool) Facts {
 	rest := *f

@@ -62,7 +62,7 @@ type Run struct {
 	unmet   unmetList       // see AddUnmet
 	known   map[string]bool // cache for IsKnown
 	exists  map[string]bool // by the id of a role instance: it was on the machine before this run; see MarkKnown
-	scanned *model.Manifest // the whole manifest whose role instances exists has
+	scanned *model.Manifest // the manifest that MarkKnown has last scanned for role instances
 }
 
 // State returns the manifest's state store. Its Dir is "" for a run without state.

@@ -63,7 +63,7 @@ func (x *index) selectNames(names []string, reloads map[string]bool) *model.Mani
 }
 
 // listReachable returns the sorted indexes of all resources that the names could select: the named resources, their
-// dependencies, and the closers of the openers among them.
+// dependencies, and the closers of the openers among them. It has to cover each rule of [model.Selection.Select].
 func (x *index) listReachable(names []string) []int {
 	var open []int
 	for _, name := range names {

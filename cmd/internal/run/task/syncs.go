@@ -9,7 +9,7 @@ import (
 )
 
 // plainJournal omits the sync at the end of a selection if its records only show which processes were running. A power
-// failure ends those processes, so it loses nothing. The end of the run syncs the records.
+// failure ends those processes, so it loses nothing. The next sync includes the records.
 type plainJournal struct {
 	engine.Journal
 	needsSync atomic.Bool
@@ -25,7 +25,7 @@ func (j *plainJournal) Append(records []model.Record, durable bool) error {
 	return j.Journal.Append(records, durable && j.needsSync.Load())
 }
 
-// isPlainRecord reports whether a later run decides the same without this record of a plain command.
+// isPlainRecord reports whether losing r in a power failure would change no decision of a later run.
 func isPlainRecord(r *model.Record, durable bool) bool {
 	switch r.Kind {
 	case model.RecordBegan:
@@ -36,8 +36,8 @@ func isPlainRecord(r *model.Record, durable bool) bool {
 	return r.Kind == model.RecordProcess
 }
 
-// hasOnlyPlainCommands reports whether the current selection has only commands for which the journal stores nothing,
-// and has nothing stored that their success would clear.
+// hasOnlyPlainCommands reports whether no command of the selection creates state that must survive a power failure,
+// or clears such state.
 func (s *Selections) hasOnlyPlainCommands() bool {
 	memory := s.run.Memory
 	return !slices.ContainsFunc(s.manifest.Resources, func(r model.Resource) bool {

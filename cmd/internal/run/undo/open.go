@@ -15,7 +15,7 @@ import (
 // several open records.
 
 // ListOpen returns the readable records that are unverified or have an unfinished rollback, the newest first.
-// It does not read the record known again, which may be nil.
+// If known is not nil, ListOpen uses it instead of reading that record again.
 func (s Store) ListOpen(known *Record) (open []*Record) {
 	names, _ := s.list() // FindOpen reports errors
 	for _, name := range names {

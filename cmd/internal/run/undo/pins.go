@@ -45,7 +45,8 @@ func (r *Record) findPins() map[string]string {
 
 // AffectsLaterRollback reports whether the record could affect the rollback of a later run that continues it. That is
 // the case if the record has something to restore or a command with `pins`, or if a restorable resource of whole
-// depends on an irreversible change, as a deployment depends on a migration.
+// depends on an irreversible change, as a deployment depends on a migration. Dependencies of the irreversible change
+// do not count: rolling back a later run returns them to the state in which that change was made.
 func (r *Record) AffectsLaterRollback(whole *model.Manifest, isRestorable func(*model.Resource) bool) bool {
 	isPinning := map[string]bool{}
 	for _, s := range r.listSteps() {
