@@ -30,7 +30,8 @@ func limitSteps(in entry.Entries, order []int, sink *entry.Sink) {
 		subject := entry.Subject{ID: in.IDs[n], Property: "steps"}
 		switch {
 		case size.commands > entry.MaxSteps:
-			sink.Refuse(subject.Problem(r.Pos, "more than 50,000 commands, with the steps of the groups that it names",
+			sink.Refuse(subject.Problem(r.Pos,
+				"more than 50,000 commands, including the steps of the groups that it names",
 				"name each group once, or repeat the command in a script"))
 			return
 		case size.depth > entry.MaxStepDepth:

@@ -6,6 +6,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strconv"
 	"strings"
 	"testing"
@@ -73,6 +74,8 @@ func TestStepsAndPatternsAreLimited(t *testing.T) {
 	}
 }
 
+var laterHasRun = regexp.MustCompile(`"id": ?"exec#later"[^}]*"status": ?"changed"`)
+
 func TestMasksAreLimited(t *testing.T) {
 	tier.RequireLong(t, "it masks thousands of values")
 	const manifest = `fail_fast: false
@@ -80,6 +83,10 @@ resources:
   - exec:
       - login: {command: cat masks, logoutput: true}
       - later: {command: tail -n 1 masks, logoutput: true}
+      - guarded: {command: "true", onlyif: "sh -c 'tail -n 1 masks; kill -9 $$'", ignore_failure: true}
+  - file:
+      - checked: {path: checked, content: x, validate: "sh -c 'tail -n 1 masks; false' %s", ignore_failure: true}
+      - copy: {path: copy, source: last}
 `
 	const mask = "::add-mask::hunter-%[1]d\nuse hunter-%[1]d\n"
 	for _, tt := range []struct {
@@ -93,8 +100,12 @@ resources:
 		{"long", repeat(strings.ReplaceAll(mask, "\n", strings.Repeat("x", 10_000)+"\n"), 1000), true},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			files := map[string]string{"settle.yaml": manifest, "masks": tt.output}
+			files := map[string]string{"settle.yaml": manifest, "masks": tt.output, "copy": "old\n"}
+			files["last"] = tt.output[strings.LastIndex(tt.output, "use "):]
 			out, code := runCapped(t, files, "apply", "-o", "json")
+			if !laterHasRun.MatchString(out) {
+				t.Errorf("exec#later has not run: %.1000s", out)
+			}
 			if strings.Contains(out, "hunter-") {
 				t.Error("the output has a masked value")
 			}
@@ -114,5 +125,24 @@ func TestTemplatesShareALargeValue(t *testing.T) {
 	const template = "{{ sites[each.key].port }} {{ var.sites.s1.port }} {{ names[0] }}\n"
 	if out, code := runCapped(t, map[string]string{"settle.yaml": manifest, "t.j2": template}, "validate"); code != 0 {
 		t.Errorf("exit %d: %.1000s", code, out)
+	}
+}
+
+func TestWorkOnASharedValueIsLimited(t *testing.T) {
+	tier.RequireLong(t, "it renders thousands of templates")
+	const tooLarge = "the manifest is too large to load"
+	for name, row := range map[string]struct{ entry, template, want string }{
+		"a copy":   {"{port: 1}", "{% if false %}{{ sites.pop() }}{% endif %}{{ sites.s1.port }}", tooLarge},
+		"a replay": {"{port: 1}", "{{ [sites.s1.port] | union([2]) | length }}", "2.19 ends here"},
+		"braces":   {"{port: '{1}'}", "{{ sites.s1.port }}", tooLarge},
+	} {
+		t.Run(name, func(t *testing.T) {
+			manifest := "vars:\n  sites:\n    default:\n" + repeat("      s%d: "+row.entry+"\n", 10_000) +
+				"resources:\n- file:\n  - /srv/${each.key}: {for_each: '${var.sites}', jinja: t.j2}\n"
+			out, code := runCapped(t, map[string]string{"settle.yaml": manifest, "t.j2": row.template}, "validate")
+			if !strings.Contains(out, row.want) {
+				t.Errorf("exit %d: %.1000s", code, out)
+			}
+		})
 	}
 }

@@ -77,10 +77,12 @@ func (m *comparison) ask(known *answers, key string, get func(string) py.Value) 
 		if !ok {
 			m.lose()
 		}
+		v := a.former
 		if m.replay.IsNative && a.native != nil {
-			return py.Copy(py.Known(a.native))
+			v = py.Known(a.native)
 		}
-		return py.Copy(a.former)
+		spendOnCopy(&m.Rules.Spare, v)
+		return py.Copy(v)
 	}
 	m.Rules.TakeOffer(nil) // discard any stale 2.19 value left by an earlier lookup
 	v := get(key)

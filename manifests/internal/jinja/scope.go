@@ -127,6 +127,9 @@ func (s *scope) fetch(name string) py.Value {
 		return v
 	}
 	if s.Rules.ChooseNative() { // in 2.19, all scopes share one copy
+		if !py.IsAdopted(v) {
+			spendOnCopy(s.Budget, v)
+		}
 		s.values[name] = py.Adopt(v)
 		return s.values[name]
 	}
@@ -134,9 +137,32 @@ func (s *scope) fetch(name string) py.Value {
 		s.fetched = map[string]py.Value{}
 	}
 	if s.fetched[name] == nil {
+		spendOnCopy(s.Budget, v)
 		s.fetched[name] = py.Copy(v)
 	}
 	return s.fetched[name]
+}
+
+// spendOnCopy counts the work of a deep copy of v.
+func spendOnCopy(b *budget.Budget, v py.Value) {
+	const stepsPerPart = 10
+	b.Spend(budget.Steps, stepsPerPart*countParts(v))
+}
+
+// countParts counts v and all values in it. A key counts twice, because a copy hashes it.
+func countParts(v py.Value) int {
+	n := 1
+	var items []py.Value
+	switch v := v.(type) {
+	case *py.List:
+		items = v.Items
+	case *py.Dict:
+		items, n = v.Values, n+2*len(v.Keys)
+	}
+	for _, item := range items {
+		n += countParts(item)
+	}
+	return n
 }
 
 func (s *scope) evaluate(list []expression) []py.Value {

@@ -48,7 +48,7 @@ type conversion struct {
 	value     py.Value
 	braces    []string   // the strings that contain "{"
 	mutations int        // Rules.Mutations at the conversion; any later mutation may have changed value
-	user      *rendering // the last rendering that got value
+	user      *rendering // the last rendering that used value
 }
 
 // convert converts a variable's value for Jinja, and reports unrendered Jinja in its strings.
@@ -60,7 +60,7 @@ func (r *rendering) convert(name string, v any) py.Value {
 	return c.value
 }
 
-// findConversion returns a conversion of v that is unchanged, and that r has not got yet.
+// findConversion returns an unchanged conversion of v that r does not use yet. It converts v if there is none.
 func (r *rendering) findConversion(name string, v any) conversion {
 	cached := r.set.conversions[name]
 	at := slices.IndexFunc(cached, func(c *conversion) bool { return c.user != r })
@@ -68,6 +68,7 @@ func (r *rendering) findConversion(name string, v any) conversion {
 	if mayShare && at >= 0 {
 		if c := cached[at]; c.source.Is(v) && c.mutations == r.set.Rules.Mutations {
 			c.user = r
+			r.spendOnBraces(c.braces)
 			return *c
 		}
 	}
@@ -88,4 +89,13 @@ func (r *rendering) findConversion(name string, v any) conversion {
 func (r *rendering) spendOnCopy(v any) {
 	const stepsPerPart = 2
 	r.Sink.Budget.Spend(budget.Steps, stepsPerPart*value.Weigh(v))
+}
+
+// spendOnBraces counts the work of checkBraces, which each template repeats for a cached value.
+func (r *rendering) spendOnBraces(texts []string) {
+	const stepsPerText = 10
+	for _, text := range texts {
+		r.Sink.Budget.Spend(budget.Steps, stepsPerText)
+		r.Sink.Budget.Spend(budget.TextBytes, len(text))
+	}
 }
