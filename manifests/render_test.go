@@ -247,3 +247,15 @@ resources:
 		again(t, src)
 	})
 }
+
+func TestRenderKeepsBothGuards(t *testing.T) {
+	t.Parallel()
+	text := again(t, source("- file: [/a: {content: x, onlyif: test -e b, unless: test -e c}]"))
+	m, problems, _ := manifests.Load(source(text), types())
+	if m == nil {
+		t.Fatal(problems)
+	}
+	if r := &m.Resources[0]; !r.HasGuard("onlyif", "test -e b") || !r.HasGuard("unless", "test -e c") {
+		t.Errorf("a guard is lost:\n%s", text)
+	}
+}

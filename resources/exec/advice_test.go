@@ -10,7 +10,7 @@ import (
 )
 
 // advised is a row with the properties of exec#x, and a part of the message and of the suggestion that they must get.
-// If message is "", they must get no error and no warning.
+// If message is "", they must get no error and no warning. A sensitive row has the secret hunter2.
 type advised struct{ name, properties, message, suggestion string }
 
 func expectAdvice(t *testing.T, w *workdir, rows []advised) {
@@ -20,6 +20,9 @@ func expectAdvice(t *testing.T, w *workdir, rows []advised) {
 		var message, suggestion string
 		if all := append(loaded.Problems, loaded.Warnings...); len(all) > 0 {
 			message, suggestion = all[0].Message, all[0].Suggestion
+		}
+		if strings.Contains(message+suggestion, "hunter2") {
+			t.Errorf("%s: the advice shows the secret", row.name)
 		}
 		isAsWanted := strings.Contains(message, row.message) && strings.Contains(suggestion, row.suggestion)
 		if !isAsWanted || row.message == "" && message != "" {
@@ -108,7 +111,7 @@ func TestShellTextsThatWouldNotRunAsWritten(t *testing.T) {
 		{"a line for bash", text + `"#!/bin/bash\ndate"`, "", ""},
 		{"a line for python", text + `"#!/usr/bin/python3\npass"`, "not python3", "shell: [/usr/bin/python3, -c]"},
 		{"a line for zsh", text + `"#!/bin/zsh -f\ndate"`, "not zsh", "shell: [/bin/zsh, -f, -c]"},
-		{"a sensitive line", "sensitive: true, " + text + `"#!/bin/zsh -f\ndate"`, "not zsh", "shell: [zsh, -c]"},
+		{"a sensitive line", "sensitive: true, " + text + `"#!/hunter2/zsh -f\ndate"`, "not zsh", "shell: [zsh, -c]"},
 		{"a line for awk", text + `"#!/usr/bin/awk -f\n1"`, "not awk", "move the text into a script file"},
 		{"a line against shell", bash + `"#!/usr/bin/perl\n1"`, "names perl, but shell names another", ""},
 		{"options that shell lacks", bash + `"#!/bin/bash -e\ndate"`, "has options that shell lacks", ""},
@@ -120,7 +123,7 @@ func TestShellTextsThatWouldNotRunAsWritten(t *testing.T) {
 			`"make" in line 1 of the text could fail unnoticed: the shell gets no -e, because returns accepts`,
 			`append "|| exit 2" to each command`,
 		},
-		{"a sensitive text", "sensitive: true, returns: [0, 1], " + text + `"make\ndate"`, "a command in line 1", ""},
+		{"a sensitive text", "sensitive: true, returns: [0, 1], " + text + `"hunter2\nid"`, "a command in line 1", ""},
 		{"a status that is read", text + `"make\ndate\necho $?"`, "because line 3 reads the exit status", ""},
 		{"a pipe with returns", "returns: [0, 1], " + text + `"make | tee log"`, "gets no pipefail", "begin the text"},
 		{"a pipe beside head", text + `"ls | head -1\nmake | tee log"`, `the pipe from "make"`, "before that pipe"},
@@ -131,7 +134,7 @@ func TestCorrectionsOfWordsThatNoShellExpands(t *testing.T) {
 	const home = "~ is not expanded"
 	expectAdvice(t, newWorkdir(t), []advised{
 		{"a tilde", "cwd: ~/app", home, `write "${env.HOME}/app"`},
-		{"a sensitive path is not repeated", "cwd: ~/app, sensitive: true", home, "write ${env.HOME} in its place"},
+		{"a sensitive path is not repeated", "cwd: ~/hunter2, sensitive: true", home, "write ${env.HOME} in its place"},
 		{"the home of another user", "cwd: ~/app, user: deploy", home, "write its value out"},
 		{"a named home", "cwd: ~deploy/app", "~deploy is not expanded", "write its value out"},
 		{"a variable in lower case", "cwd: $build", "$build is not expanded", `write "${var.build}"`},

@@ -8,7 +8,7 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// A state that travels stores a reference in place of each secret, and a rollback puts the present value back.
+// In CI, the state stores a reference in place of each secret. A rollback replaces it with the current value.
 func TestStoredUndoRunsWithItsReplacedValues(t *testing.T) {
 	for _, row := range []struct {
 		name   string

@@ -66,8 +66,8 @@ func TestFailureForLackOfATerminalSuggestsInteractive(t *testing.T) {
 		{"not another failure", "no such file", nil, false, false},
 		{"not a prompt that could read the terminal", sudo, nil, true, false},
 		{"an editor in a task", "Output is not a terminal", nil, true, true},
-		{"not if the key is set", sudo, declaration{"interactive": {Bool: true}}, false, false},
-		{"not if the key would be refused", sudo, declaration{"stdin": text("yes")}, false, false},
+		{"not if interactive is set", sudo, declaration{"interactive": {Bool: true}}, false, false},
+		{"not if stdin excludes interactive", sudo, declaration{"stdin": text("yes")}, false, false},
 	} {
 		exit := model.Exit{Began: true, Code: 1, Output: row.output}
 		_, notes := runWithTerminal(t, row.values, model.Stage{OffersTerminal: row.isTask}, exit)

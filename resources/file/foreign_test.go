@@ -97,7 +97,7 @@ func TestOnlyContentThatSettleHasNotWrittenIsBackedUp(t *testing.T) {
 	}
 }
 
-// The same edit removes the secret from the manifest, so only the state shows that the file has one.
+// The edit that renames the resource also removes the secret, so only the state shows that the file has a secret.
 func TestDiffHidesAPreviousSecretAfterARename(t *testing.T) {
 	const (
 		secret  = "old: {path: d/a, content: token, sensitive: true}"
