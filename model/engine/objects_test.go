@@ -19,11 +19,13 @@ func TestResourcesThatMustNotRunAtTheSameTime(t *testing.T) {
 		{"owners of different objects run together", []model.Resource{owningPath("/a"), owningPath("/b")}, 2},
 		{
 			"owners of one object run one after the other",
-			[]model.Resource{owningPath("/conf"), owningPath("/conf"), claiming(model.ClaimRemoves, conf)}, 1,
+			[]model.Resource{owningPath("/conf"), owningPath("/conf"), claiming(model.ClaimRemoves, conf)},
+			1,
 		},
 		{
 			"readers of one object run together",
-			[]model.Resource{claiming(model.ClaimNeeds, conf), claiming(model.ClaimNeeds, conf)}, 2,
+			[]model.Resource{claiming(model.ClaimNeeds, conf), claiming(model.ClaimNeeds, conf)},
+			2,
 		},
 		{"an owner of two parts does not wait for itself", []model.Resource{claiming(model.ClaimOwns, conf, conf)}, 1},
 		{"a removal runs alone", []model.Resource{{}, removal, removal, {}}, 1},
@@ -78,7 +80,8 @@ func TestCheckInAPlanGetsThePlannedStateOfEarlierResources(t *testing.T) {
 		{
 			"an object that is only read stays as it is",
 			[]scripted{{name: "a", resource: claiming(model.ClaimNeeds, conf), decision: decidesToAct}},
-			scripted{require: "a"}, false, "",
+			scripted{require: "a"},
+			false, "",
 		},
 		{"a planned state is uncertain if it depends on a command", []scripted{{name: "command", decision: decidesToAct}, follower}, scripted{require: "a"}, true, "t#command"},
 	} {

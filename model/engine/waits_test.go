@@ -51,7 +51,8 @@ func TestPlanAcceptsAMissingObjectThatAnEarlierResourceProvides(t *testing.T) {
 		{"an account", claiming(model.ClaimProvides, model.GroupObject("app")), model.GroupObject("app"), true},
 		{
 			"not an object of another kind", claiming(model.ClaimFills, path("/srv")),
-			model.Object{Kind: "mount", Name: "/srv/app"}, false,
+			model.Object{Kind: "mount", Name: "/srv/app"},
+			false,
 		},
 		{"the resource itself", owningPath("/other"), model.Object{Kind: "t", Name: "a"}, true},
 		{"its role instance", role, model.Object{Kind: "database", Name: "shop"}, true},

@@ -68,8 +68,10 @@ func TestAnUndoRunsWithoutTheManifest(t *testing.T) {
 	}{
 		{list("rm", "a b", "\xff"), model.Ask{}, []string{"rm", "a b", "\xff"}, ""},
 		{
-			text("again"), model.Ask{Refresh: model.PendingRefresh{Due: model.Yes, By: []string{"file#a"}}},
-			[]string{"make", "it"}, "input",
+			text("again"),
+			model.Ask{Refresh: model.PendingRefresh{Due: model.Yes, By: []string{"file#a"}}},
+			[]string{"make", "it"},
+			"input",
 		},
 		{text("again"), model.Ask{}, nil, ""},
 	} {

@@ -40,12 +40,14 @@ func TestPlainResources(t *testing.T) {
 		{"a provision", model.Resource{Ref: model.Ref{Type: "provision"}}, true},
 		{"a file", model.Resource{Ref: model.Ref{Type: "file"}}, true},
 		{
-			"a file from Jinja", model.Resource{Ref: model.Ref{Type: "file"}, Origin: model.Origin{HasJinja: true}},
+			"a file from Jinja",
+			model.Resource{Ref: model.Ref{Type: "file"}, Origin: model.Origin{HasJinja: true}},
 			false,
 		},
 		{
 			"a command of a role",
-			model.Resource{Ref: model.Ref{Type: "exec"}, Origin: model.Origin{Instances: []string{"app#shop"}}}, false,
+			model.Resource{Ref: model.Ref{Type: "exec"}, Origin: model.Origin{Instances: []string{"app#shop"}}},
+			false,
 		},
 		{"a user", model.Resource{Ref: model.Ref{Type: "user"}}, false},
 	} {

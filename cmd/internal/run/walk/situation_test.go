@@ -204,12 +204,10 @@ func orderManifest(m *model.Manifest) {
 		r := &m.Resources[n]
 		for on := range m.Resources {
 			if repository := &m.Resources[on]; r.Type == "package" && repository.Type == "repository" {
-				r.Objects.Claims = append(r.Objects.Claims, model.Claim{
-					Object: packages.Repository(""), Relation: model.ClaimNeeds,
-				})
-				repository.Objects.Claims = append(repository.Objects.Claims, model.Claim{
-					Object: packages.Repository(""), Relation: model.ClaimProvides,
-				})
+				needs := model.Claim{Object: packages.Repository(""), Relation: model.ClaimNeeds}
+				provides := model.Claim{Object: needs.Object, Relation: model.ClaimProvides}
+				r.Objects.Claims = append(r.Objects.Claims, needs)
+				repository.Objects.Claims = append(repository.Objects.Claims, provides)
 				r.Upstream = append(r.Upstream, model.Edge{On: on, By: model.ByObject})
 			}
 		}

@@ -41,7 +41,9 @@ func TestTheLayerOfAnObject(t *testing.T) {
 		{"the hosts that the client knows", path("/etc/ssh/ssh_known_hosts"), tested.LayerRest, false},
 		{"a command", makeGate(model.ObjectCommand, "exec#ssh"), tested.LayerRest, false},
 		{
-			"a file that closes no login", model.UndoTarget{Object: model.PathObject("/etc/motd")}, tested.LayerRest,
+			"a file that closes no login",
+			model.UndoTarget{Object: model.PathObject("/etc/motd")},
+			tested.LayerRest,
 			false,
 		},
 	} {
