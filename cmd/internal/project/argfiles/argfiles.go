@@ -37,16 +37,19 @@ type Files struct {
 
 	from string // the manifest, as the user named it
 	left int    // bytes of maxSize that are left
+
+	listings      Listings // the latest listing of each directory of Listed
+	hasOtherReads bool     // a load has read something that neither Read nor listings covers
 }
 
 // ReadManifest reads a manifest, "-" from standard input. The source that it returns
 // reads included files through Files, which also lists them afterwards.
 func ReadManifest(ctx context.Context, path string, stdin io.Reader) (src manifests.Source, files *Files, err error) {
 	err = runUntilDone(ctx, func() (func(), error) {
-		r := &Files{from: path, left: maxSize, Read: map[string][]byte{}}
+		r := &Files{from: path, left: maxSize, Read: map[string][]byte{}, listings: Listings{}}
 		source, err := r.main(path, stdin)
 		r.left -= len(source.Bytes)
-		source.Include, source.Follow, source.List, source.Peek = r.include, r.followLinks, r.listFiles, peekFile
+		source.Include, source.Follow, source.List, source.Peek = r.include, r.followLinks, r.listFiles, r.peek
 		return func() { src, files = source, r }, err
 	})
 	return src, files, err
@@ -136,7 +139,7 @@ func (r *Files) followLinks(path string) string {
 	if err != nil || real == path {
 		return path
 	}
-	r.Paths = append(r.Paths, r.displayPath(path))
+	r.Paths, r.hasOtherReads = append(r.Paths, r.displayPath(path)), true
 	return real
 }
 
@@ -145,6 +148,12 @@ func (r *Files) followLinks(path string) string {
 func (r *Files) listFiles(dir string) (files []string, err error) {
 	r.Paths = append(r.Paths, r.displayPath(dir)+"/")
 	r.Listed = append(r.Listed, dir)
+	files, err = listBelow(dir)
+	r.listings[dir] = digestListing(files, err)
+	return files, err
+}
+
+func listBelow(dir string) (files []string, err error) {
 	err = fs.WalkDir(os.DirFS(dir), ".", func(path string, d fs.DirEntry, err error) error {
 		if err == nil && !d.IsDir() {
 			files = append(files, path)
@@ -156,10 +165,11 @@ func (r *Files) listFiles(dir string) (files []string, err error) {
 
 // include reads an included file, once. It must be a regular file: reading another kind
 // could block or never end.
-func (r *Files) include(path string) ([]byte, error) {
+func (r *Files) include(path string) (_ []byte, err error) {
 	if data, ok := r.Read[path]; ok {
 		return data, nil
 	}
+	defer func() { r.hasOtherReads = r.hasOtherReads || err != nil }() // a later load may be able to read it
 	info, err := os.Stat(path)
 	switch {
 	case err != nil:

@@ -13,19 +13,35 @@ func (s *Selections) forgetFacts(ctx context.Context, items []*item) {
 	if !s.run.Project.Facts.HasRead() {
 		return
 	}
-	unread := s.run.Project.Loaded.Reload(ctx, s.run.Project.Facts.Without(func(string) bool { return true }))
-	if unread.Failure != nil {
+	unread := s.loadWithoutFacts(ctx)
+	if unread == nil {
 		return
 	}
 	var used []string
-	names := listNames(expand(newIndex(unread.Whole), matchIn(unread.Whole, items)))
-	for _, resource := range (model.Selection{Only: names}).Select(unread.Whole).Resources {
+	names := listNames(expand(unread, matchIn(unread.whole, items)))
+	for _, resource := range (model.Selection{Only: names}).Select(unread.whole).Resources {
 		if w, waits := resource.Spec.(*model.Waiting); waits {
 			used = append(used, w.Facts...)
 			s.usedFacts[resource.ID()] = w.Facts
 		}
 	}
 	s.run.Project.Facts = s.run.Project.Facts.Without(func(id string) bool { return slices.Contains(used, id) })
+}
+
+// loadWithoutFacts returns the index of the manifest without the facts that the run has read, or nil if that load
+// fails. If the call has only exec resources and all files are cached, no selection can change the result, so the
+// manifest is loaded once.
+func (s *Selections) loadWithoutFacts(ctx context.Context) *index {
+	p := s.run.Project
+	if s.withoutFacts != nil && p.Files.IsCached() && s.onlyExec == p.Manifest {
+		return s.withoutFacts
+	}
+	unread := p.Loaded.Reload(ctx, p.Facts.Without(func(string) bool { return true }))
+	if unread.Failure != nil {
+		return nil
+	}
+	s.withoutFacts = newIndex(unread.Whole)
+	return s.withoutFacts
 }
 
 // usesChangedFact reports whether a resource uses a fact whose value has changed since the resource last ran.

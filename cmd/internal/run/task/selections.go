@@ -41,6 +41,8 @@ type Selections struct {
 	results   map[string]model.Result             // of the finished selections, by resource id
 	usedFacts map[string][]string                 // ids of the facts that a resource uses, by its id; see forgetFacts
 	ranWith   map[string]map[string]model.Reading // the facts at the last run of a resource, by its id
+
+	withoutFacts *index // the cache of loadWithoutFacts
 }
 
 // NewSelections returns the Selections of a call. explain prints a line about its progress.
@@ -91,7 +93,10 @@ func (s *Selections) needsReload() bool {
 	if s.onlyExec != p.Manifest && !slices.ContainsFunc(p.Manifest.Resources, isOther) {
 		s.onlyExec = p.Manifest
 	}
-	return p.Facts.HasRead() || len(p.Files.Listed) > 0 || s.onlyExec != p.Manifest
+	if p.Facts.HasRead() || s.onlyExec != p.Manifest {
+		return true
+	}
+	return len(p.Files.Listed) > 0 && (p.Facts.HasAny() || p.MayListOtherFiles())
 }
 
 // Reselect updates the selection after facts are read, which may add members to a group. previous is the whole
