@@ -15,11 +15,7 @@ func mergeResults(earlier, latest model.Result) model.Result {
 	case earlier.Status == model.NotReached:
 		return latest
 	case earlier.Status.IsDue() && latest.Status.IsDue():
-		merged = earlier
-		again := "; then " + strings.ReplaceAll(latest.Status.String(), "_", " ") + " again: "
-		if !strings.Contains(merged.Reason, again) { // many steps may share one dependency
-			merged.Reason += again + latest.Reason
-		}
+		merged = earlier // see addRepeat
 	case hasRun(&earlier) && !latest.Acted && latest.Status != model.Failed, latest.Status == model.NotReached:
 		merged = earlier
 	case earlier.Status == model.Changed && latest.Status == model.Stable:

@@ -39,6 +39,7 @@ type Selections struct {
 	run       *scope.Run
 	explain   func(line string)
 	results   map[string]model.Result             // of the finished selections, by resource id
+	repeats   map[string][]repeat                 // in a plan: the runs after the first, by resource id
 	usedFacts map[string][]string                 // ids of the facts that a resource uses, by its id; see forgetFacts
 	ranWith   map[string]map[string]model.Reading // the facts at the last run of a resource, by its id
 
@@ -50,7 +51,7 @@ func NewSelections(call *Call, run *scope.Run, explain func(line string)) *Selec
 	return &Selections{
 		call: call, run: run, explain: explain, index: -1,
 		results: map[string]model.Result{}, usedFacts: map[string][]string{},
-		ranWith: map[string]map[string]model.Reading{},
+		ranWith: map[string]map[string]model.Reading{}, repeats: map[string][]repeat{},
 	}
 }
 
@@ -192,6 +193,9 @@ func (s *Selections) End(results []model.Result, isStopped bool) (goesOn bool) {
 		if hasRun(&o) {
 			s.ranWith[o.ID], s.reportable = readings, append(s.reportable, s.manifest.Resources[n])
 		}
+		if s.results[o.ID].Status.IsDue() && o.Status.IsDue() {
+			s.repeats[o.ID] = addRepeat(s.repeats[o.ID], &o)
+		}
 		s.results[o.ID] = mergeResults(s.results[o.ID], o)
 	}
 	for _, n := range s.manifest.Order {
@@ -218,6 +222,8 @@ func (s *Selections) Finish() map[string]model.Result {
 	for id := range s.run.Project.Manifest.ListIDs() {
 		o, hasResult := s.results[id] // model.NotReached if no selection had it
 		switch {
+		case hasResult && o.Status.IsDue():
+			o.Reason += describeRepeats(s.repeats[id])
 		case hasResult:
 		case s.isComplete:
 			o = model.Result{Status: model.Stable, Reason: "it has nothing to run"}
