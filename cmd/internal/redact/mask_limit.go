@@ -16,7 +16,7 @@ const (
 // After a refused mask, these replace the strings that may contain its value.
 const (
 	hiddenText   = "... hidden: too many masks ..."
-	hiddenReason = "too many masks (the limit is 10,000 values, or fewer long values), so all details are hidden"
+	hiddenReason = "all details are hidden: too many masks (the limit is 10,000 values, or fewer long values)"
 )
 
 // maskUsage counts the masks of a Set against the limits.
