@@ -24,7 +24,7 @@ type restoreCommand struct {
 
 // Help is shown by settle restore --help.
 func (*restoreCommand) Help() string {
-	return `Puts back the files, links and directories that a run has pruned or purged, or has replaced and kept in its backup. Each gets its former owner, group and mode. The next purge removes a file again unless the manifest declares it.
+	return `Puts back the files, links and directories that a run has pruned or purged, or has replaced and kept in its backup. Each gets its previous owner, group and mode. The next purge removes a file again unless the manifest declares it.
 
 Examples:
 

@@ -19,11 +19,11 @@ func Dir(flag string, env func(string) string, uid int) (string, error) {
 			continue
 		}
 		if word := model.FindUnexpanded(dir); word != "" && flag == "" {
-			return "", &Error{Message: fmt.Sprintf("cannot tell where to keep state: SETTLE_STATE_DIR begins with %s, which no shell has expanded; write the whole path", word)}
+			return "", &Error{Message: fmt.Sprintf("the place for the state is unknown: SETTLE_STATE_DIR begins with %s, which no shell has expanded; write the whole path", word)}
 		}
 		abs, err := filepath.Abs(dir)
 		if err != nil {
-			return "", &Error{fmt.Sprintf("cannot tell where %q is: %v", dir, err), err}
+			return "", &Error{fmt.Sprintf("resolve %q: %v", dir, err), err}
 		}
 		return abs, nil
 	}
@@ -46,7 +46,7 @@ func Dir(flag string, env func(string) string, uid int) (string, error) {
 func userDir(home string) string { return filepath.Join(home, ".local/state/settle") }
 
 func newHomeError(why string) error {
-	return &Error{Message: "cannot tell where to keep state: " + why + "; set HOME or SETTLE_STATE_DIR, name a directory with --state-dir, or remember nothing with --no-state"}
+	return &Error{Message: "the place for the state is unknown: " + why + "; set HOME or SETTLE_STATE_DIR, name a directory with --state-dir, or remember nothing with --no-state"}
 }
 
 // maxName bounds the length of an escaped identity, well below the limit of any file system.

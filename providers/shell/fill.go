@@ -250,7 +250,7 @@ func (f *form) parsePlaces(parser *syntax.Parser, language syntax.LangVariant) (
 		return nil, w.err
 	}
 	if n := slices.Index(w.seen, false); n >= 0 {
-		return nil, f.newPlaceError(n, reason{"where settle cannot tell what it would be to the shell", useEnvironment})
+		return nil, f.newPlaceError(n, reason{"where its meaning to the shell is unknown", useEnvironment})
 	}
 	return w.found, nil
 }

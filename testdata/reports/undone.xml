@@ -18,7 +18,7 @@
     </testcase>
     <testcase classname="web" name="check:db" time="0.000" file="site.yaml" line="2"></testcase>
     <testcase classname="web" name="check:late" time="0.000" file="site.yaml" line="2">
-      <skipped message="not asked"><![CDATA[not asked]]></skipped>
+      <skipped message="not run"><![CDATA[not run]]></skipped>
     </testcase>
     <testcase classname="web" name="undo" time="0.000" file="site.yaml">
       <failure type="undo" message="undone: file#/etc/shop.conf; check:site passes again; check:mail still fails"><![CDATA[undone: file#/etc/shop.conf; check:site passes again; check:mail still fails]]></failure>

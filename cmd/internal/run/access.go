@@ -136,7 +136,7 @@ func (r *run) findUntestedAddressChange(list *model.Access) []model.Problem {
 		return nil
 	}
 	return []model.Problem{{Pos: list.Places[list.From[0]], Property: "access.from", Advice: model.Advice{
-		Message:    "the list keeps none of its former addresses (" + strings.Join(r.access.List.From, ", ") + ") whole, and this run has no ssh login that confirms a new address",
-		Suggestion: "add the new address, apply, log in from there, and then drop the former one; or apply over ssh",
+		Message:    "the list keeps none of its previous addresses (" + strings.Join(r.access.List.From, ", ") + ") whole, and this run has no ssh login that confirms a new address",
+		Suggestion: "add the new address, apply, log in from there, and then drop the previous one; or apply over ssh",
 	}}}
 }

@@ -214,7 +214,7 @@ test -s waited; curl -fs https://www.example.org`, 0)
 func (w web) takePort(t *testing.T) {
 	t.Helper()
 	w.declare(t, blog(`config: "listen 8000;"`))
-	w.expect(t, "settle apply", 1, "nginx has kept its former configuration", "8000 failed", ") has port 8000", "no check fails now")
+	w.expect(t, "settle apply", 1, "nginx has kept its previous configuration", "8000 failed", ") has port 8000", "no check fails now")
 	w.expect(t, "systemctl restart nginx; curl -fs https://blog.example.org", 0)
 
 	t.Log("another server has the address of the machine, and another program the port of an application")

@@ -129,7 +129,7 @@ func (m captured) checkLaterEdits() {
 	m.expect("settle capture --all --ignore 'user#rel*'; cat captured/2*.yaml", 0, "wrote 1 resource", "line: limit 5", "notify: service#relay")
 	m.expect("printf 'allow a\\nallow b\\n' | tee -a /etc/relay/relay.conf; settle capture /etc/relay/relay.conf", 1, "cannot be declared one by one")
 	m.expect("echo '# more' >>/opt/job/run; settle capture /opt/job/run; settle plan --only file#/opt/job/run; ! grep -r hunter2 .", 0,
-		"run.age +the former text is in captured/replaced", "nothing to do")
+		"run.age +the previous text is in captured/replaced", "nothing to do")
 	m.expect("unit=/etc/systemd/system/job.service; chmod 600 $unit; echo '# hunter2' >>$unit; settle capture $unit", 1, "is not encrypted")
 	m.expect(`echo 'resources: [file: [/etc/motd: {content: "ours\n"}]]' >>settle.yaml; echo theirs >/etc/motd; settle capture /etc/motd /etc/shadow user#nobody2`, 1,
 		"-theirs", `by hand, for file#/etc/motd at settle.yaml:\d+`, "shadow is not written", "nobody2 is not written")

@@ -43,7 +43,7 @@ var accessRuns = []struct {
 		[]string{"exit 137", "continuing the undo", "^held: ", "in: ana ben$"},
 	},
 	{"the lock-out of a saved plan goes back, also after TERM", "signal TERM 2; planned open=192.0.2.4 allow=z", []string{"^undone: .*file#sshd", "in: ana ben$"}},
-	{"a timer does not replace all addresses", "apply from=203.0.113.11 open=203.0.113.11", []string{"keeps none of its former addresses", "exit 65"}},
+	{"a timer does not replace all addresses", "apply from=203.0.113.11 open=203.0.113.11", []string{"keeps none of its previous addresses", "exit 65"}},
 	{
 		"a handover to an admin who cannot get in goes back", "apply; apply admins=eve users=eve allow=eva",
 		[]string{"in force again: file#sudo, user#ana, user#ben", "these admins get in: ana, ben", "in: ana ben$"},

@@ -51,7 +51,7 @@ var outsiderRuns = []struct {
 		`echo 'old ALL=(root) NOPASSWD: /bin/su - root' >/etc/sudoers.d/old; install -o old eve.key.pub ~old/.ssh/authorized_keys
 mkdir -p /root/.ssh; sed 'h; s/^/command="false" /; G' eve.key.pub >/root/.ssh/authorized_keys; settle access; echo "access $?"
 rm /root/.ssh/authorized_keys ~old/.ssh/*; echo 'old ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/old`,
-		[]string{"cannot tell whether old can become root over ssh: sudo lets it run some commands", "access 0"},
+		[]string{"unknown whether old can become root over ssh: sudo lets it run some commands", "access 0"},
 	},
 	{
 		"Match LocalPort locks nobody out", `conf 'PasswordAuthentication no' 'Match LocalPort 2222' 'X11Forwarding no'; settle access; echo "access $?"`,
@@ -59,16 +59,16 @@ rm /root/.ssh/authorized_keys ~old/.ssh/*; echo 'old ALL=(ALL) NOPASSWD: ALL' >/
 	},
 	{
 		"a program for keys gives unknown", `conf 'PasswordAuthentication no' 'AuthorizedKeysCommand /bin/true' 'AuthorizedKeysCommandUser root'; settle access; echo "access $?"; conf; userdel old`,
-		[]string{"note: settle cannot tell whether old can become root over ssh: keys may come from a program", "access 0"},
+		[]string{"note: it is unknown whether old can become root over ssh: keys may come from a program", "access 0"},
 	},
 	{
 		"a key that an admin has lost still opens root", `ACCESS='others: [root]'; install -D ana.key.pub /root/.ssh/authorized_keys; run; ANA=ben; run; obey; settle access; echo "access $?"
 $OFFICE -q -i ana.key root@203.0.113.1 echo root is open; ANA=; run`,
-		[]string{`(?s)exit 0.*the former key SHA256:\S+ of ana still opens root.*exit 1.*exit 0.*access 0`, "NOT root is open", "in: ana$"},
+		[]string{`(?s)exit 0.*the previous key SHA256:\S+ of ana still opens root.*exit 1.*exit 0.*access 0`, "NOT root is open", "in: ana$"},
 	},
 	{
 		"without others, that is said once", `install -D ana.key.pub /root/.ssh/authorized_keys; run; ANA=ben FLAGS=-q run; rm /root/.ssh/authorized_keys; ANA=; run`,
-		[]string{`the former key \S+ of ana still opens root`, "NOT exit 1"},
+		[]string{`the previous key \S+ of ana still opens root`, "NOT exit 1"},
 	},
 	{
 		"settle undo names a key that returns, which is a violation until the advice closes it",
@@ -79,7 +79,7 @@ settle access; echo "access $?"; echo "motd $(cat /etc/motd)"; ANA=; FLAGS=-q ru
 		[]string{
 			`(?s)would be open again: the key SHA256:\S+ of ana; to close that, run settle apply --again --only 'user#ana'.*is open again: the key SHA256:\S+ of ana`,
 			`(?s)violation: settle undo has brought back the key.*access 1.*settle/unmet/access +failed +settle undo has brought back.*held: .*exit 1.*closed.*access 0.motd a`,
-			`(?s)motd a.*the former key \S+ opens ana again`, "in: ana$",
+			`(?s)motd a.*the previous key \S+ opens ana again`, "in: ana$",
 		},
 	},
 	{

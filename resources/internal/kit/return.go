@@ -310,7 +310,7 @@ func (r *pathReturn) writeContent(to io.Writer) error {
 	digest, err := Digest(io.TeeReader(from, to))
 	// Skip the digest check for a hard link to the original: a program may have appended to the file before it was removed.
 	if err == nil && digest != r.was.Digest && !r.was.IsOriginal {
-		return errors.New("the copy of its former content is damaged")
+		return errors.New("the copy of its previous content is damaged")
 	}
 	return err
 }

@@ -133,7 +133,7 @@ func (r *resource) findFormer(have state, proof string) (former *resource, lasti
 	}
 	former.assignAll(given)
 	if len(unknown) > 0 && len(have[saysLasting]) == 0 {
-		return former, "its former " + unknown[0] + " is not known"
+		return former, "its previous " + unknown[0] + " is not known"
 	}
 	return former, r.join(have[saysLasting])
 }

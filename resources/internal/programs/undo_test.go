@@ -47,12 +47,12 @@ func TestWhichChangesCanBeUndone(t *testing.T) {
 		{
 			name:     "the previous value is not printed",
 			declared: "color: red", get: "present @differs=color",
-			want: "Lasting: its former color is not known",
+			want: "Lasting: its previous color is not known",
 		},
 		{
 			name:     "the previous value is not recorded",
 			declared: "color: red", get: "present @differs=color @former=color",
-			want: "Lasting: its former color is not known",
+			want: "Lasting: its previous color is not known",
 		},
 		{name: "files are destroyed", get: `absent "@loses=DIR/calls"`, want: "Lasting: it loses DIR/calls"},
 		{

@@ -65,7 +65,7 @@ func (w *writer) replaceSource(ctx context.Context, edit model.HandEdit, former,
 	if err != nil {
 		return err
 	}
-	committed, reason := checkout.FindCommitTime(ctx, name), "git has the former text"
+	committed, reason := checkout.FindCommitTime(ctx, name), "git has the previous text"
 	if info.ModTime().After(edit.Written) && (committed.IsZero() || committed.Add(time.Second).After(edit.Written)) { // a git clone resets mtimes, so check the commit time too
 		return fmt.Errorf("%s is newer than the file on the machine, so it may have a change of its own: compare them, then touch %s and capture again. An apply would drop the hand edit", name, edit.Path)
 	}
@@ -79,7 +79,7 @@ func (w *writer) replaceSource(ctx context.Context, edit model.HandEdit, former,
 		return err
 	}
 	if edit.MayBeAhead {
-		w.Notes = append(w.Notes, name+" had changed since settle wrote "+edit.Path+". Unless a capture did that, the change is gone: compare it with the former text")
+		w.Notes = append(w.Notes, name+" had changed since settle wrote "+edit.Path+". Unless a capture did that, the change is gone: compare it with the previous text")
 	}
 	if w.IsOfSite {
 		reason += "; each host that has this resource gets the edit"
@@ -122,5 +122,5 @@ func (w *writer) keepFormer(source string, former []byte) (string, error) {
 	if err == nil { // the source may be private
 		err = errors.Join(w.root.Chmod(kept, 0o600), overwrite(w.path(kept), former))
 	}
-	return "the former text is in " + w.path(kept), err
+	return "the previous text is in " + w.path(kept), err
 }

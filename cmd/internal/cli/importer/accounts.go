@@ -120,7 +120,7 @@ func convertKnownHost(c *conversion) {
 		c.checkPath("path")
 	}
 	if c.main.text("ensure") == "absent" {
-		c.remark("Ansible also left the former file, with .old after its name.")
+		c.remark("Ansible also left the previous file, with .old after its name.")
 	}
 	c.user = ""
 }

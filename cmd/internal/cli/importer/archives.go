@@ -56,7 +56,7 @@ func convertArchive(c *conversion) {
 	case strings.HasPrefix(guessed, "/"):
 		e.set("url", str("file://"+source))
 	default:
-		c.decide("settle cannot tell whether its src is a URL: write url, with file:// before a path")
+		c.decide("it is unknown whether its src is a URL: write url, with file:// before a path")
 	}
 	c.finishArchive(source)
 }

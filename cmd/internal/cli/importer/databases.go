@@ -66,7 +66,7 @@ func convertGrant(c *conversion) {
 		on = kind + " " + schema + "." + objects
 	}
 	if on == "" {
-		c.decide("settle cannot tell which rights it grants: write grants of the postgres_database")
+		c.decide("it is unknown which rights it grants: write grants of the postgres_database")
 	}
 	c.main.set("grants", str(strings.ReplaceAll(rights, ",", ", ")+" on "+on+" to "+strings.ReplaceAll(c.text("roles", "role"), ",", ", ")))
 }

@@ -145,7 +145,7 @@ func (c *conversion) locateTarget() string {
 	}
 	code, ok := toExpression(list(str(parent), str(target)))
 	if !ok {
-		c.decide("settle cannot tell whether its src is relative: write a file with ensure: link")
+		c.decide("it is unknown whether its src is relative: write a file with ensure: link")
 	}
 	return "{{ " + code + " | path_join }}"
 }

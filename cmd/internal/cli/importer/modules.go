@@ -86,7 +86,7 @@ func (c *conversion) convertModule() {
 		}
 	}
 	if _, takesText := c.module.findParameter("_raw_params"); c.Free != "" && !takesText {
-		c.decide(fmt.Sprintf("settle cannot tell which parameters %q stands for: write them out", c.Free))
+		c.decide(fmt.Sprintf("it is unknown which parameters %q stands for: write them out", c.Free))
 	}
 	if c.module.rule != nil && c.question == "" {
 		c.module.rule(c)

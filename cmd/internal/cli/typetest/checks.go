@@ -209,7 +209,7 @@ func (p *Place) compareResource(planned, applied *model.ResourceReport, mayRun [
 	switch planned.Status {
 	case model.MayRun:
 		if !slices.Contains(mayRun, planned.ID) && !slices.Contains(mayRun, AnyID) {
-			p.fail("the plan cannot tell whether %s will run: %s; if you expect that, list its id under may_run in the case", planned.ID, planned.Reason)
+			p.fail("in the plan, it is unknown whether %s will run: %s; if you expect that, list its id under may_run in the case", planned.ID, planned.Reason)
 		}
 	case model.WouldRun, model.WouldRefresh:
 		ends := model.Changed

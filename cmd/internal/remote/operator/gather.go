@@ -172,7 +172,7 @@ func (g *gathering) failLeftOut() {
 	for _, fact := range g.ListRead().List() {
 		isLeftOut := g.Gather.inventory.isAsked[fact.Host] && g.replies[fact.Host] == nil
 		if isLeftOut && g.Known.Get(fact) == "" {
-			g.Take(fact, declaredfacts.Offer{Problem: "the host was not asked, because its connection is not ssh"})
+			g.Take(fact, declaredfacts.Offer{Problem: "the fact was not read, because the host's connection is not ssh"})
 		}
 	}
 }

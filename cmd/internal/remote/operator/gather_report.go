@@ -95,7 +95,7 @@ func (g *gathering) reportHosts(report *gatherReport) (outcomes []runinfo.HostRu
 			advice = "read the facts of a group without that host"
 		}
 		if f.IsKept {
-			advice = "the former value stays until the host has a new one, or you delete it from " + report.File
+			advice = "the previous value stays until the host has a new one, or you delete it from " + report.File
 		}
 		g.Publish.Err.PrintError(escape.Line(fmt.Sprintf("gather %s: %s; %s", f.PeerFact, f.Cause, advice)))
 	}

@@ -74,7 +74,7 @@ func findLastRollout(all []hosts.Host, plans []runinfo.HostRun) (time.Time, *exi
 		case o.Undo != nil && o.Undo.Rollout.After(last):
 			last = o.Undo.Rollout
 		case o.Undo == nil && !hasNoRun: // this host may be the only one that the last rollout changed
-			return time.Time{}, exit.Refuse(max(o.ExitCode, exit.Failed), "no host was changed: settle cannot tell which rollout was the last without %s: %s; --limit '!%s' leaves it out", o.Host, o.Error, all[n].ID)
+			return time.Time{}, exit.Refuse(max(o.ExitCode, exit.Failed), "no host was changed: it is unknown which rollout was the last without %s: %s; --limit '!%s' leaves it out", o.Host, o.Error, all[n].ID)
 		}
 	}
 	for _, o := range plans {

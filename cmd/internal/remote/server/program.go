@@ -54,7 +54,7 @@ func Install(arrived, digest string) error {
 // health checks of the roles `pull` and `monitor` run the linked binary.
 func (g *Guest) LinkProgram() {
 	if err := linkProgram(g.login.home); err != nil { // not fatal: the run may fix a full disk
-		g.link.Send(wire.Message{Log: "the timers of the host keep their former program: " + err.Error()})
+		g.link.Send(wire.Message{Log: "the timers of the host keep their previous program: " + err.Error()})
 	}
 }
 

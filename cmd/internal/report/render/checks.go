@@ -49,7 +49,7 @@ func styleOfCheck(s model.CheckStatus) style {
 	case model.CheckFailed:
 		return style{Marker: failedSymbol, Word: "failed"}
 	}
-	return style{Marker: skippedSymbol, Word: "not asked"}
+	return style{Marker: skippedSymbol, Word: "not run"}
 }
 
 // checkReason describes a health check's result before the run, and why it fails. The text is not escaped.
@@ -57,7 +57,7 @@ func checkReason(c *model.CheckReport) string {
 	before := ""
 	switch {
 	case c.IsEdited && c.Status == model.CheckFailed:
-		before = "passed before this run in its former form"
+		before = "passed before this run in its previous version"
 	case c.Before == model.CheckPassed && c.Status == model.CheckFailed:
 		before = "passed before this run"
 	case c.Before == model.CheckFailed && c.Status == model.CheckFailed:
@@ -161,7 +161,7 @@ func checkCases(r *model.Report) (cases []junitCase) {
 		if c.Status == model.CheckFailed {
 			one.Failure = &junitResult{Type: "check", Message: escape.Text(checkReason(c))}
 		} else if c.Status != model.CheckPassed {
-			one.Skipped = &junitResult{Message: joinReason("not asked", escape.Text(c.Reason))}
+			one.Skipped = &junitResult{Message: joinReason("not run", escape.Text(c.Reason))}
 		}
 		cases = append(cases, one)
 	}

@@ -61,7 +61,7 @@ func listFaultRows(h *health.Faults, isQuiet bool) (rows []faultRow) {
 		rows = append(rows, faultRow{f.ID, describeSpan(h.Time.Sub(f.Since)), "no fault yet: " + f.Text})
 	}
 	for _, id := range h.NotAsked {
-		rows = append(rows, faultRow{id, "not asked", ""})
+		rows = append(rows, faultRow{id, "not run", ""})
 	}
 	return rows
 }

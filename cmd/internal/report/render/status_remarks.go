@@ -27,7 +27,7 @@ func remarkOnName(h *health.Status) string {
 }
 
 func remarkOnTwin(h *health.Status) string {
-	return textIf(h.Twin != "", "the manifest "+h.Twin+" has most of these objects too: if that is the former name, write renamed_from")
+	return textIf(h.Twin != "", "the manifest "+h.Twin+" has most of these objects too: if that is the previous name, write renamed_from")
 }
 
 func remarkOnFailure(h *health.Status) string {
@@ -97,7 +97,7 @@ func remarkOnRejected(h *health.Status) string {
 }
 
 func remarkOnFacts(h *health.Status) string {
-	return textIf(len(h.DifferingFacts) > 0, "other hosts read a former "+health.AbbreviateIDs(h.DifferingFacts)+": gather and apply")
+	return textIf(len(h.DifferingFacts) > 0, "other hosts read a previous "+health.AbbreviateIDs(h.DifferingFacts)+": gather and apply")
 }
 
 func remarkOnPartial(h *health.Status) string {

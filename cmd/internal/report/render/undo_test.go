@@ -135,11 +135,11 @@ func TestAReportSaysWhatFailsNowAndWhatToDo(t *testing.T) {
 		{"it has not", undone(model.UndoReport{}, site(model.CheckFailed)), "undone; failing now: check:site\n", "--force"},
 		{"and nothing is pinned", undone(model.UndoReport{}, site(model.CheckFailed)), "next: check:site may need more time", "--again"},
 		{"a check needs a password of the run", undone(model.UndoReport{}, site(model.CheckPassed), rotated), "check:db fails as before the run", "next:"},
-		{"it was stopped", undone(model.UndoReport{}, site(model.CheckUnasked)), "; not asked again\n", "now"},
+		{"it was stopped", undone(model.UndoReport{}, site(model.CheckUnasked)), "; not run again\n", "now"},
 		{"a pin is in its way", undone(model.UndoReport{Stayed: pinned}, site(model.CheckFailed)), "next: settle undo --force also rolls back file#code\n", "--again"},
 		{"it has broken a service", undone(model.UndoReport{}, site(model.CheckPassed), broken), "as it was, with service#web passing and check:site failing", "1 check passed"},
 		{"the rest has followed", undone(model.UndoReport{Broken: []string{"check:db"}}, site(model.CheckPassed)), "was rolled back too, because check:db failed", "next:"},
-		{"the check was edited", undone(model.UndoReport{}, edited), "check:site passes again in its former form", "failing"},
+		{"the check was edited", undone(model.UndoReport{}, edited), "check:site passes again in its previous version", "failing"},
 		{"settle undo has done nothing", nothing, "nothing was undone of run " + earlier + "\nnot undone: file#code: it is pinned\nnext: settle undo --force", "no resources"},
 		{"a check has caused a hold", held, "which made check:site fail; settle tries again when the release or the check differs; if you have fixed the cause elsewhere, apply --again. In a job, again: 3 in", "next:"},
 	} {

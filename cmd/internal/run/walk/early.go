@@ -225,7 +225,7 @@ func (t *nodeRun) concludeEarly(purge *removal, isKept bool) (isBack bool) {
 		return false
 	case len(taken) > 0:
 		t.result.Warn("something has created " + model.ListPaths(taken) +
-			" again while it was purged for a second attempt; the former one is in the backup")
+			" again while it was purged for a second attempt; the previous one is in the backup")
 	default:
 		backup.Drop(dir, paths) // otherwise every failing run would add copies to the state
 	}

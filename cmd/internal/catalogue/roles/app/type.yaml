@@ -82,7 +82,7 @@ vars:
       like build, for a database. It gets environment, and runs once for each new commit and after you edit it
 
       It also runs again after the role backup has restored a database on this host. Until then, "settle check" finds a fault.
-      The former version runs meanwhile, and after an undo, so it has to work with the new schema.
+      The previous version runs meanwhile, and after an undo, so it has to work with the new schema.
       Write into the code only in build.
       A failed migration is held: no later apply repeats it until you correct the commit or the application.
   shared:

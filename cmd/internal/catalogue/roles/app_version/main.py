@@ -130,7 +130,7 @@ def list_notes(running: Version | None, wanted: Version) -> list[str]:
         if origin and shorten_url(origin) != shorten_url(read_property("url")):
             notes.append(f"the running {running.describe()} was fetched from {origin}; the next fetch is from {read_property('url')}")
     if may_keep_former_values(running, wanted):
-        notes.append("the build is kept, with any former value of environment that it has stored: "
+        notes.append("the build is kept, with any previous value of environment that it has stored: "
                      "to build again when a value changes, put it into build_environment")
     if running and running.settings.command and not wanted.settings.command:
         notes.append(f"{UNIT} cannot run without command: unless pruning removes it, stop and disable it")

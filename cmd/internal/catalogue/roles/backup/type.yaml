@@ -37,7 +37,7 @@ description: |
 
   A restore stops the units app-* and job-*, which "settle apply" starts again. It ends no hold. If a migration is held,
   set ref back if the release was at fault. In any case, correct any other held change, and run "settle apply --again".
-  Any other process keeps using the former files that it has open, and a bind mount keeps leading to them.
+  Any other process keeps using the previous files that it has open, and a bind mount keeps leading to them.
   The restore names each such process and mount, and prints no command that deletes these files while one exists.
   It reloads no program after it has replaced files below /etc.
   Until a restore has ended, also after a reboot, the file /var/lib/settle-restore/unfinished keeps app-*, job-* and the
@@ -63,7 +63,7 @@ vars:
     description: |
       where restic stores the snapshots, such as s3:https://HOST/BUCKET, sftp:USER@HOST:PATH or an absolute path
 
-      A bucket that keeps former versions, as B2 does, frees no space without a rule that deletes them.
+      A bucket that keeps previous versions, as B2 does, frees no space without a rule that deletes them.
   on_root_filesystem:
     default: false
     description: >-

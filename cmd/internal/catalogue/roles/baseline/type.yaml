@@ -54,7 +54,7 @@ vars:
     pattern: '^(any|([0-9]{1,3}(\.[0-9]{1,3}){3}|[0-9a-fA-F]*:[0-9a-fA-F:]+)(/[0-9]{1,3})?)$'
     description: >-
       the addresses and networks for which the firewall opens the port of sshd. The note "this would close port …" means that
-      the list lacks the address from which you log in, so settle has kept the former rule, and the port is as open as before.
+      the list lacks the address from which you log in, so settle has kept the previous rule, and the port is as open as before.
       Add that address, and apply again. The note suggests force, which this role does not have
   never_ban:
     type: list

@@ -3,7 +3,7 @@ description: |
 
   The name is the domain. The role letsencrypt gets its certificate, and accepts the terms of Let's Encrypt for you.
   The role opens ports 80 and 443 in ufw, but does not turn the firewall on. It makes "systemctl reload nginx" fail when
-  nginx keeps its former configuration, and lets systemd start nginx again after a failure.
+  nginx keeps its previous configuration, and lets systemd start nginx again after a failure.
 
   An apply fails unless the site itself answers for each of its domains. The checks ask the machine itself, so they test
   neither DNS nor a firewall. "settle check" also finds a fault when the certificate that nginx serves is near its end,
@@ -65,7 +65,7 @@ vars:
     pattern: '^/[^\x00-\x1f"\\$]+$'
     description: >-
       a certificate of your own with its chain, in place of Let's Encrypt.
-      Let the site require its resource; an apply reloads nginx when it serves a former one
+      Let the site require its resource; an apply reloads nginx when it serves a previous one
   key: {type: path, pattern: '^/[^\x00-\x1f"\\$]+$', description: the private key of certificate}
   max_upload:
     type: string

@@ -193,17 +193,17 @@ func (o *Outsiders) describe(v model.Opening) string {
 	case v.From != "" && v.IsOpen():
 		return v.From + " reaches sshd: " + v.Reason
 	case v.From != "":
-		return "settle cannot tell whether " + v.From + " reaches sshd: " + v.Reason
+		return "it is unknown whether " + v.From + " reaches sshd: " + v.Reason
 	case v.IsOpen() && o.findReturned(v.Account, v.Key) != nil:
 		return "settle undo has brought back the key " + v.Key + ", which opens " + v.Account + " and gives root: " + v.Reason
 	case v.Key != "" && v.IsOpen():
 		return o.nameKey(v.Key) + " still opens " + v.Account + " and gives root: " + v.Reason
 	case v.Key != "":
-		return "settle cannot tell whether " + o.nameKey(v.Key) + " still opens " + v.Account + ": " + v.Reason
+		return "it is unknown whether " + o.nameKey(v.Key) + " still opens " + v.Account + ": " + v.Reason
 	case v.IsOpen():
 		return v.Account + " can become root over ssh " + v.Reason
 	}
-	return "settle cannot tell whether " + v.Account + " can become root over ssh: " + v.Reason
+	return "it is unknown whether " + v.Account + " can become root over ssh: " + v.Reason
 }
 
 func (o *Outsiders) nameKey(key string) string {
@@ -213,7 +213,7 @@ func (o *Outsiders) nameKey(key string) string {
 			admins = join(admins, []string{k.Admin})
 		}
 	}
-	return "the former key " + key + " of " + strings.Join(admins, " and ")
+	return "the previous key " + key + " of " + strings.Join(admins, " and ")
 }
 
 // Fails reports whether violation v fails the run. It does if the run caused v or edited the `access` section.

@@ -118,7 +118,7 @@ func runSites(sites []string) string {
 }
 
 func TestWhoMustStayOut(t *testing.T) {
-	const debian, formerKey = "debian can become root over ssh", "the former key k2 of ben still opens root and gives root"
+	const debian, formerKey = "debian can become root over ssh", "the previous key k2 of ben still opens root and gives root"
 	const rotated, returned = "ana + ana:k1 > ana + ana:k2 > undo ana:k1 > ", "settle undo has brought back the key k1, which opens ana and gives root"
 	for _, c := range []struct{ situation, sites, want string }{
 		{"without others, another account is no matter", "ana debian:k", ""},
@@ -133,13 +133,13 @@ func TestWhoMustStayOut(t *testing.T) {
 		{"so does an edit of others", "ana +ci debian:k > ana + debian:k", "fails: " + debian},
 		{"so does only_from", "ana @a open:internet > ana @a only_from open:internet", "fails: internet reaches sshd"},
 		{"a part of the manifest need not close it", "ana debian:k > --only ana + debian:k", "note: " + debian},
-		{"unknown fails nothing", "ana + debian:?", "note: settle cannot tell whether debian can become root over ssh"},
+		{"unknown fails nothing", "ana + debian:?", "note: it is unknown whether debian can become root over ssh"},
 
 		{"a leaver's key opens one of others", "ana ben +root ben:k2 root:k2 > ana +root root:k2", "fails: " + formerKey},
 		{"so does a replaced key", "ben +root ben:k2 root:k2 > ben +root ben:k3 root:k2", "fails: " + formerKey},
 		{"it is remembered", "ben +root ben:k2 > ben +root ben:k3 > ben +root ben:k3 root:k2", "fails: " + formerKey},
 		{"also from before the key others", "ben ben:k2 root:k2 > ben ben:k3 root:k2 > ben +root ben:k3 root:k2", "fails: " + formerKey},
-		{"until an admin has it again", "ben +root ben:k2 root:k2 > ben +root root:k2 > ben +root ben:k2 root:k2", "once: the former key k2 opens ben again: it is in file"},
+		{"until an admin has it again", "ben +root ben:k2 root:k2 > ben +root root:k2 > ben +root ben:k2 root:k2", "once: the previous key k2 opens ben again: it is in file"},
 		{"a key that has moved to a renamed admin is not taken", "ben +root ben:k2 root:k2 > benno +root benno:k2 root:k2", ""},
 		{"an admin who moves to others keeps the keys", "ana ci ci:k > ana +ci ci:k", ""},
 		{"also in a second edit, as the violation advises", "ana ci + ci:k > ana + ci:k > ana +ci ci:k", ""},
@@ -160,15 +160,15 @@ func TestWhoMustStayOut(t *testing.T) {
 		{"a removed key in another file is named", "ana ana:k1 ana:k1/2 > ana ana:k2 ana:k1/2", "once: the removed key k1 still opens ana: it is also in file2"},
 		{"but not again", "ana ana:k1 ana:k1/2 > ana ana:k1/2 > ana ana:k1/2", ""},
 		{"a key that moves to another file is not removed", "ana ana:k1 > ana ana:k1/2", ""},
-		{"a new account that inherits a leaver's key is named", "ana ben ben:k1/2 > ana > ana ben ben:k2 ben:k1/2", "once: the former key k1 opens ben again: it is in file2"},
+		{"a new account that inherits a leaver's key is named", "ana ben ben:k1/2 > ana > ana ben ben:k2 ben:k1/2", "once: the previous key k1 opens ben again: it is in file2"},
 
 		{"a leaver who still gets root is named", "ana ben ben:k2 > ana ben:k2", "once: ben has left admins, and can still become root over ssh"},
 		{"only once", "ana ben ben:k2 > ana ben:k2 > ana ben:k2", ""},
 		{"and not by a part of the manifest", "ana ben ben:k2 ana:k1 > --only ana ben:k2 ana:k1", ""},
 		{"a removed key that opens root is named", "ana ben ben:k2 root:k2 > ana root:k2", "once: " + formerKey},
 		{"that too only once", "ana ben ben:k2 root:k2 > ana root:k2 > ana root:k2", ""},
-		{"a key that another admin shares is named", "ana ben + ana:k2 ben:k2 > ana + ana:k2", "once: the former key k2 of ben still opens ana and gives root"},
-		{"and so is what else it opens", "ana ben +root ana:k2 ben:k2 root:k2 > ana +root ana:k2 root:k2", "once: " + formerKey + "; once: the former key k2 of ben still opens ana and gives root"},
+		{"a key that another admin shares is named", "ana ben + ana:k2 ben:k2 > ana + ana:k2", "once: the previous key k2 of ben still opens ana and gives root"},
+		{"and so is what else it opens", "ana ben +root ana:k2 ben:k2 root:k2 > ana +root ana:k2 root:k2", "once: " + formerKey + "; once: the previous key k2 of ben still opens ana and gives root"},
 		{"that is a violation once no admin has it", "ana ben +root ana:k2 ben:k2 root:k2 > ana +root ana:k2 root:k2 > by hand ana +root root:k2", "note: " + formerKey},
 		{"a narrowed rule beside an open port is named", "ana > ana rule:r open:internet", "once: this run has limited a rule for ssh, but all addresses still reach sshd"},
 		{"an older narrow rule is not", "ana rule:r open:internet > ana rule:r open:internet", ""},

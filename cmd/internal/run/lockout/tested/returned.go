@@ -88,7 +88,7 @@ func (o *Outsiders) listRegainedKeys() (alerts []model.Advice) {
 	for _, place := range o.Survey.Places {
 		if slices.Contains(o.Former.Revoked, RevokedKey{place.Account, place.Key}) && !slices.Contains(earlier[place.Account], place.Key) {
 			alerts = append(alerts, model.Advice{
-				Message:    "the former key " + place.Key + " opens " + place.Account + " again: it is in " + place.File,
+				Message:    "the previous key " + place.Key + " opens " + place.Account + " again: it is in " + place.File,
 				Suggestion: "unless you mean that, take it out of that file",
 			})
 		}

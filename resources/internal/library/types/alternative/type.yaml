@@ -4,7 +4,7 @@ example: |
 vars:
   path: {type: string, pattern: '^/[^\n]+$', description: the program to choose}
   link: {type: string, pattern: '^/[^\n]+$', description: "the name under which people call it; with link, a program that no package offers is added"}
-  priority: {type: int, description: "its priority for the automatic choice; 50 for a program that is added. When the choice is removed, the former priority returns"}
+  priority: {type: int, description: "its priority for the automatic choice; 50 for a program that is added. When the choice is removed, the previous priority returns"}
 check:
   - {that: 'var.name matches "^[^-/\\s][^/\\s]*$"', message: "the name is that of a link in /etc/alternatives, such as editor"}
   - {that: 'var.ensure == "absent" || var.path != nil', message: "path is missing"}

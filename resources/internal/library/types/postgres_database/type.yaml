@@ -36,7 +36,7 @@ vars:
     type: list
     adds: true
     pattern: '^.+$'
-    description: roles whose tables and other objects in this database go to its owner, such as the former owner
+    description: roles whose tables and other objects in this database go to its owner, such as the previous owner
   port: {type: int, description: the port of the server on a machine that has several}
   backup:
     type: bool

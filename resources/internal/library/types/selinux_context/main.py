@@ -83,7 +83,7 @@ def guard_logins(wanted: "str | None") -> None:
 def report_change(wanted: "str | None") -> None:
     guard_logins(wanted)
     if RELABELS and restorecon(list(read_types(TARGET, KIND)), "-n"):
-        print("@lasting=its files have labels that the former policy would not give back")
+        print("@lasting=its files have labels that the previous policy would not give back")
 
 
 def get() -> None:
@@ -96,7 +96,7 @@ def get() -> None:
         print("ensure=absent")
         return report_change(wanted) if IS_PRESENT else None
     if found.setype == "<<none>>":
-        print("@lasting=the former rule had no type")
+        print("@lasting=the previous rule had no type")
     if not IS_PRESENT or found.setype != wanted:
         print(f"ensure=present\nsetype={found.setype}")
         return report_change(wanted)

@@ -87,7 +87,7 @@ def start_unit(settings: Settings) -> int:
     unfinished = steps.read_record(steps.CURRENT)
     if unfinished:
         raise Failure("The restore has not ended. The data may be partly exchanged, and then the applications and jobs stay stopped.\n"
-                      f'{steps.CURRENT} lists each path and database as "live", and where its former data goes as "aside".\n'
+                      f'{steps.CURRENT} lists each path and database as "live", and where its previous data goes as "aside".\n'
                       f"Remove the cause of any error above. Then, to finish the restore, run: {unfinished.command}")
     return result.returncode
 

@@ -82,7 +82,7 @@ def print_result(record: Record, settings: Settings) -> None:
         print(f"left: {line}")
     print_orphans("given to root", record.orphans, f', which {steps.locate_record(record.id)} lists under "orphans"')
     print(f"To go back: restore-{settings.name} --back {record.id} --yes")
-    print("The former data is kept.")
+    print("The previous data is kept.")
     databases = [swap for swap in record.swaps if swap.kind in SERVERS and swap.was_present]
     for line in describe_removal(record.directories, databases, settings):
         print(line)
@@ -100,18 +100,18 @@ def describe_removal(directories: list[str], databases: list[Swap], settings: Se
     lines = users.list_warnings()
     commands = [SERVERS[swap.kind].format_drop(swap.aside) for swap in databases]
     if users.processes:
-        lines.append("Each of these processes still uses the former data, and no backup saves what it writes there. Stop or restart it.")
+        lines.append("Each of these processes still uses the previous data, and no backup saves what it writes there. Stop or restart it.")
     if any(process.has_only_cwd for process in users.processes):
         lines.append(SHELL_ADVICE)
     if users.mounts:
-        lines.append("Each of these mounts leads into the former data, and no backup saves what is written there. Unmount it, and mount it again.")
+        lines.append("Each of these mounts leads into the previous data, and no backup saves what is written there. Unmount it, and mount it again.")
     if users.processes or users.mounts:
         lines.append("Then copy what was written there since the restore. "
-                     f"When no such process or mount remains, restore-{settings.name} shows how to delete the former files.")
+                     f"When no such process or mount remains, restore-{settings.name} shows how to delete the previous files.")
     elif directories:
         commands.insert(0, shlex.join(["rm", "-r", "--one-file-system", *directories]))
     if commands:
-        lines.append("Once you need nothing of the former data, free its room:")
+        lines.append("Once you need nothing of the previous data, free its room:")
     return lines + ["  " + command for command in commands]
 
 
