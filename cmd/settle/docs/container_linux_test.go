@@ -24,13 +24,12 @@ func TestReadmeManifestUnderUnknownUID(t *testing.T) {
 	manifest, _, _ = strings.Cut(manifest, "```")
 	dir := t.TempDir()
 	err = errors.Join(err, os.WriteFile(filepath.Join(dir, "settle.yaml"), []byte(manifest), 0o644))
-	err = errors.Join(err, os.WriteFile(filepath.Join(dir, "page.txt"), []byte("Hello, NAME\n"), 0o644))
 	if err = errors.Join(err, os.Chmod(filepath.Dir(dir), 0o755), os.Chown(dir, uid, uid)); err != nil {
 		t.Fatal(err)
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()
-	for _, step := range [][2]string{{"plan", "would run"}, {"apply", "3 changed"}, {"apply", "0 changed"}} {
+	for _, step := range [][2]string{{"plan", "would run"}, {"apply", "2 changed"}, {"apply", "0 changed"}} {
 		cmd := exec.CommandContext(ctx, "settle", step[0])
 		cmd.Dir, cmd.Env = dir, []string{"PATH=/usr/bin:/bin", "SETTLE_STATE_DIR=" + filepath.Join(dir, "state")}
 		cmd.SysProcAttr = &syscall.SysProcAttr{Credential: &syscall.Credential{Uid: uid, Gid: uid}}
