@@ -139,6 +139,27 @@ func TestHostsThatAreStopped(t *testing.T) {
 	}
 }
 
+func TestAClosedVaultStopsATemplateWithAFallback(t *testing.T) {
+	for template, isStopped := range map[string]bool{
+		"{{ alpha | default('changeme') }}":                   true,
+		"{% if alpha is defined %}{{ alpha }}{% endif %}":     true,
+		"{{ 'none' if alpha is not defined else alpha }}":     true,
+		"# the default, as defined by {{ 'settle' | upper }}": false,
+	} {
+		t.Run(template, func(t *testing.T) {
+			project := files{"settle.yaml": rendersJinja, "out.j2": template, "group_vars/web.yml": seal("alpha: 1", password)}
+			p := openValid(t, project, withoutPassword)
+			p.StopForVaults()
+			if got := p.selected[0].Stopped; (got != nil) != isStopped {
+				t.Errorf("web1: got %v", got)
+			}
+			if got := p.selected[1].Stopped; got != nil {
+				t.Errorf("db1: got %v", got)
+			}
+		})
+	}
+}
+
 func TestWarningsOfTheInventory(t *testing.T) {
 	const declares = "vars: {domain: a}\n"
 	for _, c := range []struct {
