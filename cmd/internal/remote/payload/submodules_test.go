@@ -1,7 +1,6 @@
 package payload
 
 import (
-	"fmt"
 	"maps"
 	"os"
 	"os/exec"
@@ -33,59 +32,41 @@ done`
 	})
 }
 
-// listIgnored returns the names in the note on the files that a submodule ignores.
-func listIgnored(t *testing.T, p *Payload, listsAll bool) (names string) {
-	t.Helper()
-	for _, note := range p.NoteIgnoredBySubmodules(t.Context(), listsAll) {
-		_, names, _ = strings.Cut(note.Message, ": ")
+func TestEachIgnoreFileCountsWithoutGit(t *testing.T) {
+	project := files{"settle.yaml": writes("a"), "tools/.gitignore": "*.env\n", "tools/a.env": "", "tools/b/c.env": "", "toolset/a.env": ""}
+	const want = "tools/.gitignore toolset/a.env"
+	if got := listFiles(prepareHost(t, openValid(t, project), 0).Request); got != want {
+		t.Errorf("the host gets %s, want %s", got, want)
 	}
-	return names
 }
 
-func TestANoteNamesTheSentFilesThatASubmoduleIgnores(t *testing.T) {
-	outside := files{"settle.yaml": "include: ../common/a.yaml\n", "../common/a.yaml": writes("a"), "../common/vendor/.gitignore": "*.env", "../common/vendor/a.env": ""}
+func TestFilesThatASubmoduleIgnoresAreWithheld(t *testing.T) {
+	outside := files{
+		"settle.yaml": "include: ../common/a.yaml\n", "../common/a.yaml": writes("a"),
+		"../common/vendor/.gitignore": "*.env", "../common/vendor/a.env": "", "../common/vendor/b": "",
+	}
+	names := func(manifest string) files {
+		return files{"settle.yaml": manifest, "tools/dist/a": "", "tools/dist/b": ""}
+	}
 	for _, c := range []struct {
-		name    string
-		project files
-		want    string
+		name           string
+		project        files
+		sent, withheld string
 	}{
-		{"none", nil, ""},
-		{"a file", files{"tools/a.env": ""}, "tools/a.env"},
-		{"each submodule has its own rules", files{"tools/a.log": "", "tools/inner/a.log": "", "tools/inner/a.env": ""}, "tools/inner/a.log"},
-		{"a directory stands for its files", files{"tools/dist/a": "", "tools/dist/b/c": ""}, "tools/dist"},
-		{"not a file that stays behind", files{"tools/dist/a.key": privateKey}, ""},
-		{"not a file that the manifest names", files{"settle.yaml": declares("file", "/a: {source: tools/dist/a}"), "tools/dist/a": "", "tools/dist/b": ""}, "tools/dist/b"},
-		{"not in a directory that it names", files{"settle.yaml": declares("exec", "a: {command: ./run, inputs: [tools]}"), "tools/a.env": ""}, ""},
-		{"not what ! keeps", files{".settleignore": "!tools/dist", "tools/dist/a": "", "tools/a.env": ""}, "tools/a.env"},
-		{"! before the submodule keeps nothing in it", files{".settleignore": "!tools", "tools/a.env": ""}, "tools/a.env"},
-		{"beside an included file outside of the project", outside, "../common/vendor/a.env"},
+		{"a file", files{"tools/a.env": ""}, "tools/run", "tools/a.env"},
+		{"a directory", files{"tools/dist/b/c": ""}, "tools/run", "tools/dist"},
+		{"the rules of an inner submodule", files{"tools/a.log": "", "tools/inner/a.log": ""}, "tools/a.log", "tools/inner/a.log"},
+		{"the rules of an outer submodule", files{"tools/a.env": "", "tools/inner/a.env": ""}, "tools/inner/a.env", "tools/a.env"},
+		{"a file that the manifest names", names(declares("file", "/a: {source: tools/dist/a}")), "tools/dist/a", "tools/dist/b"},
+		{"the submodule under inputs", names(declares("exec", "a: {command: ./run, inputs: [tools]}")), "tools/run", "tools/dist"},
+		{"! in .settleignore", files{".settleignore": "!tools/dist", "tools/dist/a": "", "tools/a.env": ""}, "tools/dist/a", "tools/a.env"},
+		{"beside an included file outside of the project", outside, "vendor/b", "vendor/a.env"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			if got := listIgnored(t, openWithSubmodules(t, c.project), false); got != c.want {
-				t.Errorf("the note names %q, want %q", got, c.want)
+			got := listFiles(prepareHost(t, openWithSubmodules(t, c.project), 0).Request)
+			if !strings.Contains(got, c.sent) || strings.Contains(got, c.withheld) {
+				t.Errorf("the host gets %s, want %s and not %s", got, c.sent, c.withheld)
 			}
 		})
-	}
-}
-
-func TestTheNamesOfThatNoteWorkInTheIgnoreFile(t *testing.T) {
-	project := files{"tools/[a].env": "", "tools/{a,b}.env": "", `tools/a\b.env`: "", "tools/a.tmp ": "", "tools/dist/a": ""}
-	for n := range 20 {
-		project[fmt.Sprintf("tools/inner/%d.log", n)] = ""
-	}
-	p := openWithSubmodules(t, project)
-	if sent := listFiles(prepareHost(t, p, 0).Request); !strings.Contains(sent, "tools/dist/a") {
-		t.Errorf("the host gets only %s", sent)
-	}
-	if short := listIgnored(t, p, false); !strings.HasSuffix(short, "and 15 others (-v lists all)") {
-		t.Errorf("the note names %s", short)
-	}
-	project[".settleignore"] = strings.ReplaceAll(listIgnored(t, p, true), ", ", "\n")
-	p = openWithSubmodules(t, project)
-	if sent := listFiles(prepareHost(t, p, 0).Request); sent != ".settleignore tools/.gitignore tools/inner/.gitignore tools/run" {
-		t.Errorf("the host gets %s", sent)
-	}
-	if names := listIgnored(t, p, true); names != "" {
-		t.Errorf("the note still names %s", names)
 	}
 }
