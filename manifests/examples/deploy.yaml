@@ -9,7 +9,6 @@ resources:
           description: stands in for the download of a release
           provider: shell
           command: |
-            set -e
             mkdir -p work/deploy/release/bin
             printf '#!/bin/sh\necho app 1.0\n' > work/deploy/release/bin/app
             chmod +x work/deploy/release/bin/app

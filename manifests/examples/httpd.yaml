@@ -11,7 +11,6 @@ resources:
           path: work/httpd/httpd.conf
           source: httpd/httpd.conf
           mode: "0644"
-          backup: true                # the old one is kept in the state directory
           require: file#work/httpd
   - exec:
       - systemctl reload httpd:

@@ -10,7 +10,7 @@ vars:
   tag: v1
   domain: shop.example.org
   ports: [22, 80, 443]
-  database_password: {type: string, secret: true, required: nonempty}
+  database_password: {type: string, secret: true, required: true}
 include: # the packages, the firewall, and var.tls
   - {file: debian.yaml, when: host.family == "debian"}
   - {file: rhel.yaml, when: host.family == "rhel"}

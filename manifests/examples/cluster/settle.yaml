@@ -15,7 +15,7 @@ hosts:
 vars:
   port: {type: int, default: 8080, description: on which the application listens}
   ssh_port: 22
-  database_password: {type: string, secret: true, required: nonempty}
+  database_password: {type: string, secret: true, required: true}
 include:
   - base.yaml
   - {file: database.yaml, when: '"db" in inventory.group_names'}

@@ -1,6 +1,6 @@
 # A web server of Debian: the package, its site, and the service, which reads the site
 # again whenever it changes. A site with a mistake stops nothing: nginx refuses it, goes on
-# with the old one, and its own words are in the report. The reload stays owed until an
+# with the previous site, and its own words are in the report. The reload stays owed until an
 # apply with a site that nginx accepts.
 name: nginx
 vars:
@@ -13,7 +13,6 @@ resources:
       - /etc/nginx/sites-enabled/default: {ensure: absent}
       - /etc/nginx/conf.d/hello.conf:
           mode: "0644"
-          backup: true
           content: |
             server {
               listen ${var.port};

@@ -1,5 +1,5 @@
 # A built program that the server downloads, run as a hardened service. Another version is an upgrade, or a
-# way back. If the new version does not answer, settle switches back to the former one. See "settle help artifacts".
+# way back. If the new version does not answer, settle switches back to the previous version. See "settle help artifacts".
 #   settle type add app
 #   settle apply --var version=1.0.0
 name: example-release

@@ -14,7 +14,7 @@ vars:
       aliases: [docs.example.net]
       backends: [127.0.0.1:9003]
   listen: {http: "80", https: "443"}
-  backend_password: {secret: true, required: nonempty}
+  backend_password: {secret: true, required: true}
 vars_from: secrets.yaml.age
 resources:
   - package:
@@ -39,6 +39,5 @@ resources:
           for_each: ${var.sites}
           jinja: site.conf.j2
           with: {site: "${each.value}"}
-          mode: "0600"
   - service:
       - nginx: {enable: true, refresh: reload}
