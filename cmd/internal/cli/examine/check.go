@@ -60,7 +60,7 @@ func FindFaults(ctx context.Context, store journal.Store, w resources.World, now
 
 // NewNoChecksFault returns the fault for a host that has no stored health checks.
 func NewNoChecksFault(now time.Time, why string) model.Fault {
-	return model.Fault{ID: idQuestions, Since: now, Text: why + ": settle check needs one apply of the whole manifest, by settle 0.6 or later"}
+	return model.Fault{ID: idQuestions, Since: now, Text: why + ": settle check needs one apply of the whole manifest"}
 }
 
 // FindDeclaring returns the identity of the manifest that stored the check id, or "". If several did, the most recently
