@@ -17,6 +17,16 @@ func isDrop(c *model.Creation) bool { return c.ID == "" }
 // hasSecret reports whether name contains a secret, and so must not be stored.
 func (p *Records) hasSecret(name string) bool { return p.Options.Redact(name) != name }
 
+// wouldStoreSecret reports whether the record c would add a secret to the state. An account that has the name of its resource
+// adds none, because the journal has each id unredacted. Without a record, the account of a leaver would stay open.
+func (p *Records) wouldStoreSecret(c *model.Creation) bool {
+	account, rest := SplitAccount(c.Name)
+	if (c.Kind == model.ObjectUser || IsAccess(c)) && c.ID == "user#"+account {
+		return p.hasSecret(rest)
+	}
+	return p.hasSecret(c.Name)
+}
+
 // ownedBy returns a copy of c with the details of resource r that a later removal needs. r's dependencies are indexes into
 // m.
 func (p *Records) ownedBy(c model.Creation, r *model.Resource, m *model.Manifest) *model.Creation {

@@ -109,6 +109,18 @@ func TestLedgerFollowsATrace(t *testing.T) {
 		},
 		{name: "the state holds no secret", declared: declared{file("a", "/srv/s3cret")}, trace: trace(model.TraceCreated, at("/srv/s3cret"), "")},
 		{
+			name: "an account with a secret name is recorded if its id has that name", declared: declared{user("s3cret")},
+			trace: trace(model.TraceCreated, model.UserObject("s3cret"), ""), want: "user#s3cret user s3cret",
+		},
+		{
+			name: "an account with a secret name is not recorded under another id", declared: declared{user("ann")},
+			trace: trace(model.TraceCreated, model.UserObject("s3cret"), ""),
+		},
+		{
+			name: "a membership in a secret group is not recorded", declared: declared{user("ann")},
+			trace: trace(model.TraceCreated, model.Object{Kind: model.ObjectMembership, Name: "ann in s3cret"}, ""),
+		},
+		{
 			name: "a line is recorded by the digest of its key", declared: declared{line("a", "/srv/a", "key")}, recorded: recorded{madeLine("a", "/srv/a", "key")},
 			trace: model.Trace{Object: at("/srv/a"), Part: model.Piece("key"), Proof: "new"}, want: "line#a /srv/a piece [new]",
 		},

@@ -22,7 +22,7 @@ func (l *Ledger) applyTrace(acted *model.Resource, trace model.Trace) (next, las
 		return nil, last
 	case how == model.TraceGone:
 		return Dropped(&c), last
-	case recipient.Prune.Keep, l.review.hasSecret(c.Name):
+	case recipient.Prune.Keep, l.review.wouldStoreSecret(&c):
 		return nil, last
 	case recipient.Prune.Own, l.review.findAccess(&c).IsOwnedByDefault():
 		return l.own(c, how, last, recipient), last
