@@ -84,7 +84,7 @@ func (o *overriding) override(level string, b overridesBlock) {
 		}
 		v.overrides = append(v.overrides, override{level: level, file: b.file, node: under, secret: b.secret})
 		v.deep = o.hierarchy.Merge == levels.Deep
-		o.noteIgnoredLevel(v, level, b.file, under)
+		o.reportIgnoredLevel(v, level, b, under)
 	}
 }
 
