@@ -69,6 +69,9 @@ var shortKinds = map[model.Kind]string{
 	model.Refs: "references", model.Template: "path", model.Texts: "strings", model.Condition: "condition",
 }
 
+// hasNoEffect reports whether a key is accepted only for compatibility. The reference leaves such keys to the changelog.
+func hasNoEffect(key model.Property) bool { return key.Name == "edition" || key.Name == "hold" }
+
 // commandTables returns the tables of the manual's first book: the keys, the common properties, exec, file and provision.
 func commandTables() string { return propertyTables(true) }
 
@@ -107,7 +110,8 @@ func propertyTables(isFirstBook bool) string {
 	file := types[slices.IndexFunc(types, func(t model.Type) bool { return t.Name == "file" })]
 	guards := slices.DeleteFunc(slices.Clone(file.Properties), func(p model.Property) bool { return p.Name != "onlyif" && p.Name != "unless" })
 	if isFirstBook {
-		table("The manifest", "Keys at the top. Other keys are errors, except those that begin with `x-`, which can hold YAML anchors.", schema.Keys)
+		keys := slices.DeleteFunc(slices.Clone(schema.Keys), hasNoEffect)
+		table("The manifest", "Keys at the top. An unknown key is an error, unless it begins with `x-`, which can hold YAML anchors.", keys)
 		table("A CCM manifest", "Keys under `ccm:`.", schema.CCMKeys)
 		table("Every type", "Properties of every resource.", slices.Concat(model.Common, guards))
 	}
@@ -141,6 +145,7 @@ func TestReferenceHasEveryProperty(t *testing.T) {
 			if row := "\n| `" + name + "` |"; !strings.Contains(section(text, "## "+typ), row) && !strings.Contains(section(text, "## Every type"), row) {
 				t.Errorf("properties.md lacks %s", p.Name)
 			}
+		case hasNoEffect(model.Property{Name: typ}):
 		case !strings.Contains(text, "\n## "+typ+"\n") && !strings.Contains(text, "\n| `"+typ+"` |"):
 			t.Errorf("properties.md lacks %s", p.Name)
 		}
