@@ -3,6 +3,7 @@ package exec
 import (
 	"errors"
 	"fmt"
+	"regexp"
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/posix"
@@ -21,6 +22,12 @@ func adviseShell(guards []model.GuardResult, err error) error {
 	}
 	return err
 }
+
+// sudoNeedsTerminal matches the message of a sudo that cannot prompt for its password. sudo then exits 1 without running the
+// test, so that exit code is not the guard's result. `sudo -n`, which tests whether a password is needed, has another message.
+var sudoNeedsTerminal = regexp.MustCompile(`(?m)^sudo: (a terminal is required|no tty present)`)
+
+var errSudoInGuard = errors.New("sudo needs a password, but a guard has no terminal: write a guard that needs no sudo")
 
 // brokenPipe is the exit code that a shell reports for SIGPIPE.
 const brokenPipe = 128 + 13

@@ -55,6 +55,30 @@ func TestWhichCommandGetsTheTerminal(t *testing.T) {
 	}
 }
 
+func TestGuardFailsIfSudoCannotPrompt(t *testing.T) {
+	const noTerminal = "sudo: a terminal is required to read the password; either use the -S option\nsudo: a password is required\n"
+	for _, row := range []struct {
+		name, property, output string
+		code                   int
+		fails                  bool
+	}{
+		{"onlyif would skip the command", "onlyif", noTerminal, 1, true},
+		{"unless would repeat the command", "unless", noTerminal, 1, true},
+		{"an old sudo", "unless", "sudo: no tty present and no askpass program specified\n", 1, true},
+		{"sudo -n", "onlyif", "sudo: a password is required\n", 1, false},
+		{"a fallback has succeeded", "onlyif", noTerminal, 0, false},
+		{"a line of a log", "unless", "host " + noTerminal, 1, false},
+	} {
+		opts := options(&runner{ends: func(model.Command) (model.Exit, error) {
+			return model.Exit{Began: true, Code: row.code, Output: row.output}, nil
+		}})
+		_, err := declare(t, opts, declaration{"command": text("/bin/true"), row.property: text("sudo true")}).Check(t.Context(), model.Ask{})
+		if (err != nil) != row.fails {
+			t.Errorf("%s: error %v, want one: %t", row.name, err, row.fails)
+		}
+	}
+}
+
 func TestFailureForLackOfATerminalSuggestsInteractive(t *testing.T) {
 	const sudo = "sudo: a terminal is required to read the password"
 	for _, row := range []struct {
