@@ -59,7 +59,7 @@ func replacedFiles(l *lab, n int) (list []program, _ error) {
 	for _, p := range []struct{ name, before, measured string }{
 		{withoutRecord, "", change + "never"},
 		{withRecord, "", change + "manual"},
-		{undoing, change + "manual", "undo --yes"},
+		{undoing, change + "manual --again", "undo --yes"},
 	} {
 		v, err := l.writeVersioned(fmt.Sprint("undo-", len(list)), n)
 		if err != nil {

@@ -23,7 +23,8 @@ func ListRunning(before map[string]bool) (ids []string) {
 
 // CompleteRunning fills in h.Running from the undo record, for a hold from settle 0.7, which lacks that field.
 func (s Store) CompleteRunning(h *Hold) {
-	if h.Digests.Manifest.Values != "" || h.Running != nil || h.IsOfFailure {
+	isNewer := h.Digests.Manifest.Values != "" || h.Release != nil // a member of RolledBack has no Digests
+	if isNewer || h.Running != nil || h.IsOfFailure {
 		return
 	}
 	if r, err := s.read(h.nameRecord()); err == nil { // `settle undo` reports the error
