@@ -82,7 +82,7 @@ func TestDigestIsCachedUntilTheFileChanges(t *testing.T) {
 }
 
 func TestDigestIsNotCached(t *testing.T) {
-	small, busy := createSparse(t, minCachedSize-1), createSparse(t, minCachedSize)
+	small, busy := createSparse(t, minCachedSize-1), createCacheable(t, minCachedSize)
 	writer, err := os.OpenFile(busy, os.O_WRONLY, 0)
 	if err != nil {
 		t.Fatal(err)

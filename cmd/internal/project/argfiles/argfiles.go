@@ -32,7 +32,7 @@ var Extensions = []string{".yaml", ".yml"}
 // Files are the files of one manifest: they are read as the loader asks for them.
 type Files struct {
 	Paths  []string          // the manifest and the files that it includes, as the user named them; a directory ends with a slash
-	Listed []string          // the directories of overrides
+	Listed []string          // the directories of overrides, and those that files() has listed
 	Read   map[string][]byte // the included files, templates and overrides, by absolute path
 
 	from string // the manifest, as the user named it

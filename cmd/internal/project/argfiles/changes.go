@@ -26,7 +26,7 @@ func (r *Files) peek(path string) []byte {
 // IsCached reports whether the loads so far have read only files that are cached in Read.
 func (r *Files) IsCached() bool { return !r.hasOtherReads && len(r.listings) == 0 }
 
-// CloneListings returns the listings that the latest load has seen.
+// CloneListings returns the latest listing of each directory that a load has read.
 func (r *Files) CloneListings() Listings { return maps.Clone(r.listings) }
 
 // MayDifferFrom reports whether a new load might find other files than the load that has seen these listings. It lists
