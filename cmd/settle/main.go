@@ -90,7 +90,7 @@ func runProgram(args []string, stdin io.Reader, stdout, stderr io.Writer) int {
 		a.err.PrintError(fmt.Sprintf("write standard output: %v", model.WithoutPath(err)))
 		endings = append(endings, exit.Ending{Unwritten: err})
 	}
-	return exit.Code(endings...)
+	return exit.Code(append(endings, exit.Ending{Declined: a.err.IsDeclined})...)
 }
 
 // parseCommand returns the general flags and the command of a command line. Help

@@ -55,6 +55,7 @@ type Ending struct {
 	Detailed  bool  // --detailed-exitcode
 	IsPending bool  // the same flag, of a command without a report that has found something
 	Denied    bool  // every failed resource needs rights that settle does not have
+	Declined  bool  // the user has not confirmed the plan
 	Report    *model.Report
 	Began     time.Time // of the run; zero for commands that run nothing
 
@@ -137,7 +138,7 @@ func failed(e *Ending) int {
 	if e.Denied && e.Cause == nil {
 		return Denied
 	}
-	return when(e.Cause != nil || e.count(model.Failed)+e.count(model.Interrupted) > 0 || failsChecks(e.Report), Failed)
+	return when(e.Cause != nil || e.Declined || e.count(model.Failed)+e.count(model.Interrupted) > 0 || failsChecks(e.Report), Failed)
 }
 
 func deferred(e *Ending) int { return when(e.count(model.Deferred) > 0, Later) }

@@ -17,6 +17,7 @@ func (c *Console) AskToApply(ctx context.Context, in io.Reader, question string)
 	if answer = strings.ToLower(strings.TrimSpace(answer)); answer == "y" || answer == "yes" {
 		return true
 	}
+	c.IsDeclined = true
 	c.PrintText("nothing applied")
 	return false
 }

@@ -76,6 +76,7 @@ type Console struct {
 	Columns    int         // its width; 0 when it is no terminal
 	Progress   bool        // write a line for each resource that changed or failed
 	StatusArea *StatusArea // nil when the stream has none
+	IsDeclined bool        // AskToApply has got an answer other than yes
 	quiet      bool
 
 	isRedirected func() bool // see isRedirectedInStep
