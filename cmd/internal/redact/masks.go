@@ -53,7 +53,7 @@ func (s *Set) CollectMasks(declared model.Redactor) model.Redactor {
 		}
 		return func(chunk []byte, end bool) []byte {
 			complete, text := lines.take(chunk, end)
-			values := findMasks(complete)
+			values := append(findMasks(complete), lines.block.take()...)
 			if s.ReadsAzure {
 				values = append(values, FindAzureSecrets(complete)...)
 			}
@@ -115,6 +115,7 @@ func isMask(before []byte, value string) bool {
 // lineBuffer buffers the incomplete last line of a stream.
 type lineBuffer struct {
 	holdsAzure   bool // a logging command of Azure counts as a mask
+	block        pemBlock
 	rest, joined []byte
 	released     int // how many bytes of rest take has already returned as text
 }
@@ -135,6 +136,7 @@ func (b *lineBuffer) take(chunk []byte, end bool) (lines, text []byte) {
 		complete = len(chunk)
 	}
 	b.rest = append(b.rest[:0], chunk[complete:]...)
+	b.block.read(chunk[:complete])
 	shown := len(chunk)
 	if hasMaskName(b.rest) {
 		if at := maskCommand().FindIndex(b.rest); at != nil {
@@ -143,6 +145,9 @@ func (b *lineBuffer) take(chunk []byte, end bool) (lines, text []byte) {
 	}
 	if at := bytes.Index(b.rest, []byte(AzurePrefix)); at >= 0 && b.holdsAzure {
 		shown = min(shown, complete+at+len(AzurePrefix))
+	}
+	if b.block.isOpen { // the unfinished line may be part of the mask
+		shown = complete
 	}
 	text, b.released = chunk[b.released:shown], shown-complete
 	return chunk[:complete], text

@@ -21,6 +21,19 @@ func TestCollectMasks(t *testing.T) {
 		{"without a line end", "::add-mask::token", "::add-mask::***", []string{"token"}},
 		{"twice", "::add-mask::token\n::add-mask::token\n", "::add-mask::***\n::add-mask::***\n", []string{"token"}},
 		{"encoded lines", "::add-mask::first%0Asecond\nsecond\n", "::add-mask::***\n***\n", []string{"first\nsecond", "first%0Asecond"}},
+		{
+			"a PEM block", "::add-mask::-----BEGIN A-----\nc2Vj\r\n\ncmV0\n-----END A-----\ndone\ncmV0\n",
+			"::add-mask::***\n***\r\n\n***\n-----END A-----\ndone\n***\n", []string{"-----BEGIN A-----", "c2Vj", "cmV0"},
+		},
+		{
+			"two PEM blocks", "::add-mask::-----BEGIN A-----\nc2Vj\n-----END A-----\n-----BEGIN B-----\ncmV0\n-----END B-----\n",
+			"::add-mask::***\n***\n-----END A-----\n-----BEGIN B-----\n***\n-----END B-----\n",
+			[]string{"-----BEGIN A-----", "c2Vj", "cmV0"},
+		},
+		{
+			"a PEM block without an end", "::add-mask::-----BEGIN A-----\nno key\ndone\n",
+			"::add-mask::***\nno key\ndone\n", []string{"-----BEGIN A-----"},
+		},
 		{"after an unfinished line", "login... ::add-mask::token\n", "login... ::add-mask::***\n", []string{"token"}},
 		{"in source code", "echo \"::add-mask::$token\"\n", "echo \"::add-mask::$token\"\n", nil},
 		{"in prose", "use ::add-mask:: to hide it\n", "use ::add-mask:: to hide it\n", nil},
