@@ -7,6 +7,7 @@ import (
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/manifests/internal/ownfacts"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/spelling"
 )
 
 // reference matches a dotted path such as var.NAME or NAME.KEY, also as a whole expression. It captures the first two parts.
@@ -53,6 +54,24 @@ func (e *Env) checkUnhidden(name model.Value) {
 	}
 	problem.OnceKey = problem.Message
 	e.sink.Note(problem)
+}
+
+// hideMisspelled redacts the environment variables whose names are one edit away from an entry of `secrets` that names no
+// variable. It does not refuse the entry, because a correct entry may be unset in this run, as GH_TOKEN beside GL_TOKEN.
+func (e *Env) hideMisspelled(listed string) {
+	const (
+		minName  = 6 // a shorter name is too often next to an ordinary one, as PAT is to PATH
+		minValue = 4 // a shorter value cannot be redacted, and would cause a warning
+	)
+	if len(listed) < minName || e.isVariableName(listed) {
+		return
+	}
+	for _, pair := range e.environ.List {
+		name, text, _ := strings.Cut(pair, "=")
+		if similar, _ := spelling.Closest(listed, []string{name}, 2); similar != "" && len(text) >= minValue {
+			e.hide(text)
+		}
+	}
 }
 
 // splitReference returns the namespace and the name that an entry of `secrets` may refer to. A single word may be a fact.
