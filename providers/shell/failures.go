@@ -144,6 +144,9 @@ func newException(cause Cause, node syntax.Node) Exception {
 }
 
 func (f *failures) visit(s *syntax.Stmt, status fate) {
+	if s.Negated && !s.Background && status == lost && f.own.errexit != off {
+		f.addIgnored(IsNegated, s)
+	}
 	switch {
 	case status == inList:
 	case s.Background:

@@ -16,7 +16,7 @@ type Options struct {
 // Cause is a reason to leave an option off, because the option would change a result without an error, or fail a correct text.
 type Cause int
 
-// The first three causes turn -e off, and the next five, AcceptsCodes and ReadsStatus turn pipefail off. The last two turn
+// The first three causes turn -e off, and the next five, AcceptsCodes and ReadsStatus turn pipefail off. The last three turn
 // nothing off: they are the places where the shell itself ignores -e.
 const (
 	AcceptsCodes Cause = iota + 1 // an exit code other than 0 is a success, so a text that stopped halfway could succeed
@@ -29,6 +29,7 @@ const (
 	Searches                      // a pipe ends in grep or wc
 	PrecedesAnd                   // a failure only skips the rest of an && list, and the text goes on
 	InTestedList                  // a cd is in a list or function whose status is tested
+	IsNegated                     // a command after ! is followed by another command
 )
 
 // Exception is a Cause with its place.
@@ -90,7 +91,7 @@ func FindConflict(text string, returns []int) *Conflict {
 	}
 	mayHaveException := hasOperator("|") || hasOperator("&") || strings.ContainsAny(text, "?(`")
 	if strings.ContainsAny(strings.TrimSpace(text), ";\n") {
-		mayHaveException = mayHaveException || slices.ContainsFunc([]string{"&&", "cd", "PIPESTATUS"}, func(word string) bool {
+		mayHaveException = mayHaveException || slices.ContainsFunc([]string{"&&", "cd", "!", "PIPESTATUS"}, func(word string) bool {
 			return strings.Contains(text, word)
 		})
 	}

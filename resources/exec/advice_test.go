@@ -118,6 +118,7 @@ func TestShellTextsThatWouldNotRunAsWritten(t *testing.T) {
 		{"sh stands for any shell", bash + `"#!/bin/sh\ndate"`, "", ""},
 		{"a list before more lines", text + `"cd a && make\ndate"`, `the && list from "cd"`, "to the list"},
 		{"a tested list", text + `"(cd a; make) || date"`, "ignores -e in a list", "to the cd"},
+		{"a negated command", text + `"! grep x a\ndate"`, "ignores -e for a command after !", `append "|| exit 1" to the command`},
 		{
 			"returns", "returns: [0, 1], " + text + `"make\ndate"`,
 			`"make" in line 1 of the text could fail unnoticed: the shell gets no -e, because returns accepts`,
