@@ -164,7 +164,7 @@ func appendRecords(j engine.Journal, creations []*model.Creation) error {
 func (l *Ledger) intend(r *model.Resource, traces []model.Trace) (intended, former []*model.Creation) {
 	for _, trace := range traces {
 		next, last := l.applyTrace(r, trace)
-		if next == nil || isDrop(next) {
+		if next == nil || isDrop(next) || l.review.postponesRecord(r, next) {
 			continue
 		}
 		// Keep the old fingerprints even for a creation, because a replaced block counts as created.
@@ -185,7 +185,7 @@ func (l *Ledger) intend(r *model.Resource, traces []model.Trace) (intended, form
 func (l *Ledger) confirm(r *model.Resource, traces []model.Trace) (changed []*model.Creation) {
 	for _, trace := range traces {
 		next, _ := l.applyTrace(r, trace)
-		if next == nil {
+		if next == nil || l.review.postponesRecord(r, next) {
 			continue
 		}
 		changed = l.put(changed, next)
