@@ -76,7 +76,7 @@ type typeTestCommand struct {
 
 // Help is shown by settle type test --help.
 func (*typeTestCommand) Help() string {
-	return `Runs each case of cases.yaml in the folder of the type: settle has to create the objects as planned, converge, repair drift, follow changes, accept objects that were made by hand, and remove them. Exits 1 when a case fails, and 65 for a mistake in the file.
+	return `Runs each case of cases.yaml in the folder of the type: settle has to create the objects as planned, converge, repair drift, follow changes, accept objects that were made by hand, and remove them. Exits 1 when a case fails or all cases are skipped, and 65 for a mistake in the file.
 
 The cases really run. Each has a temporary directory with a state of its own. A case that says machine, offline or packages changes more than that, and is skipped without --disposable. Such a case may install packages, replace /etc/fstab or close the firewall, and nothing undoes that. A skipped case still fails for a mistake in the type that depends on neither the machine nor setup.
 
@@ -101,12 +101,15 @@ func (c *typeTestCommand) run(a *app) []exit.Ending {
 	if err := suite.Select(c.Case); err != nil {
 		return a.printRefusal(exit.Refuse(exit.Usage, "--case: %w", err))
 	}
-	failed := suite.Run(ctx, typetest.Options{IsDisposable: c.Disposable, IsQuiet: a.Quiet, Print: a.print})
+	failed, hasRun := suite.Run(ctx, typetest.Options{IsDisposable: c.Disposable, IsQuiet: a.Quiet, Print: a.print})
 	switch {
 	case ctx.Err() != nil:
 		return []exit.Ending{{Cause: context.Cause(ctx)}}
 	case failed > 0:
 		return []exit.Ending{{Refused: exit.Refuse(exit.Failed, "%s failed", model.CountNoun(failed, "case"))}}
+	case !hasRun:
+		advice := "give --disposable if this machine can be thrown away, and install each program that a case needs"
+		return a.printRefusal(exit.Refuse(exit.Failed, "all cases were skipped: %s", advice))
 	}
 	return nil
 }

@@ -20,10 +20,10 @@ type Options struct {
 	Print        func(text []byte)
 }
 
-// Run runs the cases in order, prints their results, and returns the number of failures. It stops when ctx is done.
-func (s *Suite) Run(ctx context.Context, o Options) (failed int) {
+// Run runs the cases in order, prints their results, and returns the number of failures, and whether any case has
+// run. It stops when ctx is done.
+func (s *Suite) Run(ctx context.Context, o Options) (failed int, hasRun bool) {
 	skipped, held := 0, ""
-	hasRun := false
 	say := func(text string, isUrgent bool) {
 		if held += text; isUrgent || !o.IsQuiet {
 			o.Print([]byte(held))
@@ -55,7 +55,7 @@ func (s *Suite) Run(ctx context.Context, o Options) (failed int) {
 			say("  skip  "+escape.Text(reason)+"\n", false)
 		}
 		if ctx.Err() != nil {
-			return failed
+			return failed, hasRun
 		}
 	}
 	held = ""
@@ -64,7 +64,7 @@ func (s *Suite) Run(ctx context.Context, o Options) (failed int) {
 		summary += "; no case has run"
 	}
 	say(summary+"\n", failed > 0 || !hasRun)
-	return failed
+	return failed, hasRun
 }
 
 // explainSkip returns why a case cannot run here, or "".
