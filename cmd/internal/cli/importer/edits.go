@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"regexp"
 	"regexp/syntax"
+	"slices"
 	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/remote/ansiblecfg"
@@ -164,17 +165,15 @@ func translateReplacement(text string) string {
 var (
 	escapes    = model.Pattern(`(?s:\{\{.*?\}\})|\$|\\g<\w+>|\\.`)
 	spansLines = model.Pattern(`\\n|\n|\(\?[a-z]*s|\[\\s\\S\]|\\[AZ]`)
-	// takesEmptyLines matches a pattern with a leading or trailing \s that also consumes adjacent empty lines.
-	takesEmptyLines = model.Pattern(`^\^(#\?)?\\s[*+]|\\s[*+]\$$`)
 )
 
 func convertReplace(c *conversion) {
 	e, replacement := c.main, c.text("replace")
 	if spansLines().MatchString(e.text("match") + replacement) {
 		c.decide("its pattern or its replacement spans lines, and settle edits one line at a time: write a block, or the whole file")
-	}
-	if takesEmptyLines().MatchString(e.text("match")) {
-		c.decide(`the \s at an end of its pattern spans lines, so Ansible also removes empty lines: write a line with replace, and [ \t] in place of \s`)
+	} else if tree, err := syntax.Parse(c.fillTags("match"), syntax.Perl); err == nil && matchesNewline(tree) {
+		c.decide(`its pattern can match a line break, as \s and [^x] do, and settle edits one line at a time: ` +
+			`write a line with match and replace, or a block if a match spans lines`)
 	}
 	e.set("replace", str(translateReplacement(replacement)))
 	e.set("multiple", str("all"))
@@ -182,16 +181,37 @@ func convertReplace(c *conversion) {
 	c.finishEdit()
 }
 
+// matchesNewline reports whether a part of re can match a line break.
+func matchesNewline(re *syntax.Regexp) bool {
+	switch re.Op {
+	case syntax.OpAnyChar:
+		return true
+	case syntax.OpLiteral:
+		return slices.Contains(re.Rune, '\n')
+	case syntax.OpCharClass:
+		for bounds := range slices.Chunk(re.Rune, 2) {
+			if bounds[0] <= '\n' && '\n' <= bounds[1] {
+				return true
+			}
+		}
+	}
+	return slices.ContainsFunc(re.Sub, matchesNewline)
+}
+
+// fillTags returns a property of the main resource, with x in place of each Jinja tag whose value is unknown.
+func (c *conversion) fillTags(property string) string {
+	return tag().ReplaceAllString(c.guess(c.main.text(property)), "x")
+}
+
 // checkGrowth marks the task for a manual decision if its replacement is not idempotent, which settle rejects.
 func (c *conversion) checkGrowth() {
-	fill := func(property string) string { return tag().ReplaceAllString(c.guess(c.main.text(property)), "x") }
-	pattern, err := regexp.Compile(fill("match"))
+	pattern, err := regexp.Compile(c.fillTags("match"))
 	if err != nil {
 		return // the test load reports the error
 	}
 	tree, _ := syntax.Parse(pattern.String(), syntax.Perl) // the pattern compiled above
-	once := pattern.ReplaceAllString(makeSample(tree), fill("replace"))
-	if pattern.ReplaceAllString(once, fill("replace")) != once {
+	once := pattern.ReplaceAllString(makeSample(tree), c.fillTags("replace"))
+	if pattern.ReplaceAllString(once, c.fillTags("replace")) != once {
 		c.decide("its pattern finds its own result, so Ansible changes the line again in each run: write a line whose match does not find the new text, or finds all of it")
 	}
 }

@@ -78,6 +78,9 @@ func TestRulesThatLookBeyondTheParameters(t *testing.T) {
 		{tasks: "{copy: {src: a.conf, dest: /etc/nginx/sites-available/default}}", want: "path: /etc/nginx/sites-available/default\n"},
 		{tasks: "{copy: {src: a.conf, dest: /srv/d/, owner: bin}}", want: "ensure: directory\n          owner: bin\n          same_parents: true\n          unless: test -d /srv/d\n"},
 		{tasks: `{set_fact: {d: /srv/d/}}, {copy: {src: a.conf, dest: "{{ d }}"}}`, want: "parents: true\n"},
+		{tasks: `{replace: {path: /srv/t, regexp: 'a\sb', replace: c}}`, decision: "can match a line break"},
+		{tasks: `{replace: {path: /srv/t, regexp: 'a="[^"]*"', replace: c}}`, decision: "can match a line break"},
+		{tasks: `{replace: {path: /srv/t, regexp: '^a[ \t]+\S.*$', replace: c}}`, want: "multiple: all\n"},
 		{tasks: "{file: {src: ~/t, dest: /srv/l, state: link}}", decision: "src begins with ~"},
 		{tasks: "{lineinfile: {path: /srv/t, line: a, state: absent, owner: bin}}, {file: {path: /srv/t, group: bin}}", want: "unless: test -e /srv/t\n"},
 	} {
