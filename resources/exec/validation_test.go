@@ -63,7 +63,7 @@ func TestValidationOfAnExec(t *testing.T) {
 		{"brackets in creates", `creates: "[id].js"`, `warning: creates: "[id].js" is not expanded here: it is taken as it stands`},
 		{"a pattern in inputs", `inputs: "src/*.c"`, ""},
 
-		{"a guard beside subscribe is ambiguous", "unless: test -e out, subscribe: exec#other", "error: unless: exec#other refreshes this command, which has a guard, so it needs on_refresh"},
+		{"a guard beside subscribe is ambiguous", "unless: test -e out, subscribe: exec#other", "error: unless: exec#other refreshes this resource, which has a guard, so it needs on_refresh"},
 		{"on_refresh decides between subscribe and a guard", "unless: test -e out, subscribe: exec#other, on_refresh: run", ""},
 	} {
 		t.Run(row.name, func(t *testing.T) {
@@ -105,7 +105,7 @@ func TestValidationOfOtherManifestsWithCommands(t *testing.T) {
 		{"the guard of a file has no shell", file + "unless: test -e $HOME}]", `error: unless: "$HOME" is not expanded: no shell reads this command`},
 		{"CCM passes a pattern on", "ccm: {resources: [exec: [rm *.o: {}]]}", `warning: command: "*.o" is not expanded: it is passed on as it stands`},
 		{"CCM passes a variable on", "ccm: {resources: [exec: [x: {environment: [A=$HOME]}]]}", "warning: environment: $ is not expanded here"},
-		{"a refresh skips the guard of a file", file + "unless: a, subscribe: exec#other}]", "warning: subscribe: after a refresh the guards are not read"},
+		{"a refreshed file with a guard needs on_refresh", file + "unless: a, subscribe: exec#other}]", "error: unless: exec#other refreshes this resource, which has a guard, so it needs on_refresh"},
 		{"on_refresh silences the warning about the guard", file + "unless: a, subscribe: exec#other, on_refresh: run}]", ""},
 		{"a file without a guard needs no on_refresh", file + "subscribe: exec#other}]", ""},
 		{"creates of a provision is not expanded", "- provision: [a: {helper: a, creates: $HOME/a}]", "error: creates: $HOME is not expanded here"},

@@ -90,8 +90,8 @@ func (r *resource) copyGuards() {
 		return
 	}
 	getsFirstGuard := r.Get("onlyif") == nil && r.Get("unless") == nil && areGuarded(r.ways)
-	if getsFirstGuard && r.Type == "exec" && r.Get("on_refresh") == nil {
-		r.Set("on_refresh", model.Value{Pos: r.Pos, Text: "run"}) // a refreshed command with guards of its own has to write it
+	if getsFirstGuard && r.Get("on_refresh") == nil {
+		r.Set("on_refresh", model.Value{Pos: r.Pos, Text: "run"}) // a refreshed resource with guards of its own has to write it
 	}
 	for _, u := range r.ways[0] {
 		for _, name := range []string{"onlyif", "unless"} {

@@ -93,7 +93,7 @@ func (c *conversion) addKeywords() {
 		if e.typ == schema.Flush {
 			continue
 		}
-		if c.isHandler && e.typ == "exec" {
+		if c.isHandler && (e.typ == "exec" || e.hasGuard()) {
 			e.keepGuardsOnRefresh()
 		}
 		c.addPlace(e, c.when, c.selectLoop(e), c.with)

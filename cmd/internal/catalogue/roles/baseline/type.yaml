@@ -198,4 +198,4 @@ resources:
           keep: true
           unless: &has-time [systemd-detect-virt -qc, test -x /usr/sbin/chronyd, test -x /usr/sbin/ntpd]
   - service:
-      - systemd-timesyncd: {enable: true, keep: true, unless: *has-time, require: package#systemd-timesyncd}
+      - systemd-timesyncd: {enable: true, keep: true, unless: *has-time, on_refresh: check, require: package#systemd-timesyncd}
