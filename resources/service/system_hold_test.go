@@ -19,7 +19,7 @@ resources:
   - service:
       - defaults: {steady: 0, subscribe: file#/root/held.conf}
       - held@plain: {}
-      - held@guarded: {unless: test -e /root/held.maintenance}
+      - held@guarded: {unless: test -e /root/held.maintenance, on_refresh: run}
       - held@blocked: {require: exec#ready}
       - held@waiting: {require: migration#shop}
       - held@fresh: {ensure: %s}
