@@ -163,7 +163,7 @@ func appendRecords(j engine.Journal, creations []*model.Creation) error {
 // and the new fingerprint, since the object may have either.
 func (l *Ledger) intend(r *model.Resource, traces []model.Trace) (intended, former []*model.Creation) {
 	for _, trace := range traces {
-		next, last := l.applyTrace(r, trace)
+		next, last := l.applyTrace(r, l.review.concealKey(trace))
 		if next == nil || isDrop(next) || l.review.postponesRecord(r, next) {
 			continue
 		}
@@ -184,7 +184,7 @@ func (l *Ledger) intend(r *model.Resource, traces []model.Trace) (intended, form
 // confirm returns the updated records for traces that have taken effect on the host.
 func (l *Ledger) confirm(r *model.Resource, traces []model.Trace) (changed []*model.Creation) {
 	for _, trace := range traces {
-		next, _ := l.applyTrace(r, trace)
+		next, _ := l.applyTrace(r, l.review.concealKey(trace))
 		if next == nil || l.review.postponesRecord(r, next) {
 			continue
 		}

@@ -78,6 +78,7 @@ type Records struct {
 
 	manifestsByDir func() map[string]string
 	enabledTypes   func() map[string]bool
+	concealedKeys  func() map[string]string
 	keyHolders     func() map[model.Object]bool
 	separate       func() map[string]bool // ids of the instances with `separate: true`
 }
@@ -146,6 +147,7 @@ func newRecords(opts Options) *Records {
 	p.manifestsByDir = sync.OnceValue(p.listManifestsByDir)
 	p.enabledTypes = sync.OnceValue(func() map[string]bool { return listEnabledTypes(m) })
 	p.keyHolders = sync.OnceValue(func() map[model.Object]bool { return listKeyHolders(m) })
+	p.concealedKeys = sync.OnceValue(p.listConcealedKeys)
 	p.separate = sync.OnceValue(func() map[string]bool { return listSeparate(m) })
 	return p
 }

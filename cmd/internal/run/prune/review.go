@@ -11,6 +11,9 @@ import (
 
 // review returns the updated record for c, and adds it to Leftovers if it is orphaned.
 func (p *Records) review(c *model.Creation) *model.Creation {
+	if isConcealed(c) {
+		return p.reviewConcealed(c)
+	}
 	owner, isOwned := p.findOwner(c)
 	c = p.reviewOwn(c, owner)
 	switch {
