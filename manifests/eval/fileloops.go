@@ -9,7 +9,9 @@ import (
 	"github.com/bmatcuk/doublestar/v4"
 	"gopkg.in/yaml.v3"
 
+	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/manifests/internal/fileloops"
+	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/value"
 )
@@ -24,21 +26,43 @@ func (e *Env) FileLoops() *fileloops.Set { return &e.matcher().loops }
 type declaredOutput struct {
 	path        string // absolute
 	isOnRequest bool
+	creator     string // the id of the command if the path is under `creates`
 }
 
 // DeclareOutput makes later calls of files() list the absolute path of a file that a command generates. If the command has
 // `on_request`, only loops with `on_request` list the file, because an apply does not write it.
 func (e *Env) DeclareOutput(file string, isOnRequest bool) {
-	e.matcher().outputs = append(e.matcher().outputs, declaredOutput{file, isOnRequest})
+	e.matcher().outputs = append(e.matcher().outputs, declaredOutput{path: file, isOnRequest: isOnRequest})
+}
+
+// DeclareCreated is like DeclareOutput for a path under `creates` of the command id. Only loops that name id under `require`
+// list the file, because `creates` does not order a command before the readers of the file.
+func (e *Env) DeclareCreated(file, id string, isOnRequest bool) {
+	e.matcher().outputs = append(e.matcher().outputs, declaredOutput{path: file, isOnRequest: isOnRequest, creator: id})
+	e.matcher().isCreated = entry.Put(e.matcher().isCreated, file, true)
+}
+
+// mayList reports whether the current `for_each` lists output before it exists, if pattern matches it.
+func (m *globMatcher) mayList(output declaredOutput, pattern string) bool {
+	switch {
+	case output.isOnRequest && !m.isOnRequest:
+		return false
+	case output.creator == "":
+		return true
+	case m.require == nil || strings.HasSuffix(pattern, "*"): // `creates` often names a directory, such as vendor/lib-1.2
+		return false
+	}
+	isCreator := func(n *yaml.Node) bool { return parse.Target(n).Value == output.creator }
+	return isCreator(m.require) || slices.ContainsFunc(m.require.Content, isCreator)
 }
 
 // listPlanned returns the declared outputs below dir that are not among the existing files, and are not known to be
 // directories. Both lists are relative to dir.
-func (m *globMatcher) listPlanned(dir string, existing []string) []string {
+func (m *globMatcher) listPlanned(dir, pattern string, existing []string) []string {
 	var names []string
 	prefix := strings.TrimSuffix(dir, "/") + "/"
 	for _, output := range m.outputs {
-		if name, isBelow := strings.CutPrefix(output.path, prefix); isBelow && (m.isOnRequest || !output.isOnRequest) {
+		if name, isBelow := strings.CutPrefix(output.path, prefix); isBelow && m.mayList(output, pattern) {
 			names = append(names, name)
 		}
 	}

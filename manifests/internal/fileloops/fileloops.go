@@ -1,5 +1,5 @@
 // Package fileloops finds the commands on which a loop over files() depends. files() lists a directory while the manifest
-// loads, so the loop lacks a file that such a command creates, unless an earlier command names it under `generates`.
+// loads, so the loop lacks a file that such a command creates, unless an earlier command names it under `generates` or `creates`.
 //
 // The packages eval and decode record the loops in a [Set], and manifests then calls [Set.Resolve].
 package fileloops
