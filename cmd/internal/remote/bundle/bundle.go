@@ -29,7 +29,7 @@ type Limits struct {
 	Packed   int64 // bytes of the tar.gz
 	Unpacked int64 // bytes of all files together
 	Entries  int   // files, directories and links together
-	Modes    bool  // entries keep their permissions; without it they have 0644 or 0755
+	Modes    bool  // entries keep their permissions; without it they have at most 0644 or 0755
 }
 
 // DefaultLimits are the limits of every bundle that settle-fleet accepts.
@@ -46,7 +46,7 @@ type Info struct {
 }
 
 // PackEntries writes entries below dir to w as a tar.gz; nil means all that List finds. The same files give
-// the same bytes: names are sorted, times and owners are zero, modes are 0644 or 0755.
+// the same bytes: names are sorted, times and owners are zero, modes are those of Limits.mode.
 func PackEntries(dir string, entries []Entry, w io.Writer, limits Limits) (Info, error) {
 	hash := sha256.New()
 	out := &countingWriter{w: io.MultiWriter(w, hash), limit: limits.Packed}
@@ -240,18 +240,19 @@ func FindManifest(root *os.Root) (string, error) {
 	return "", fmt.Errorf("there is no %s at the top", strings.Join(Manifests, " or "))
 }
 
-// mode returns the permissions of an entry. Without Modes it keeps only whether a file can be
-// executed: other bits depend on the umask of whoever made the checkout.
+// mode returns the permissions of an entry. Without Modes it keeps only whether a file can be executed, and who can read
+// it, because a new copy takes its source's mode. Write permissions depend on the umask of whoever made the checkout.
 func (l Limits) mode(mode int64, isDir bool) int64 {
+	readable := mode&0o044 | 0o400
 	switch {
 	case l.Modes && isDir:
 		return mode&0o777 | 0o700 // its owner fills and removes it
 	case l.Modes:
 		return mode&0o777 | 0o400
 	case isDir || mode&0o111 != 0:
-		return 0o755
+		return readable | readable>>2 | 0o200
 	}
-	return 0o644
+	return readable | 0o200
 }
 
 // PlainTarget returns the target of a link without the ./ and the / that a shell's completion adds.

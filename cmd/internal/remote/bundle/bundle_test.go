@@ -47,7 +47,7 @@ func TestSameFilesGiveTheSameBytes(t *testing.T) {
 	if err := os.Chtimes(filepath.Join(second, "settle.yaml"), old, old); err != nil {
 		t.Fatal(err)
 	}
-	if err := os.Chmod(filepath.Join(second, "common.yaml"), 0o600); err != nil {
+	if err := os.Chmod(filepath.Join(second, "common.yaml"), 0o664); err != nil {
 		t.Fatal(err)
 	}
 	a, infoA := packed(t, first)
@@ -75,6 +75,39 @@ func unpackInto(t *testing.T, text []byte, machine string, limits Limits) (strin
 	}
 	defer root.Close()
 	return dir, Unpack(bytes.NewReader(text), root, machine, limits)
+}
+
+func TestPrivateFilesStayPrivate(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		name       string
+		mode, want os.FileMode
+	}{
+		{"common.yaml", 0o600, 0o600},
+		{"common.yaml", 0o400, 0o600},
+		{"common.yaml", 0o660, 0o640},
+		{"common.yaml", 0o666, 0o644},
+		{"files/run.sh", 0o700, 0o700},
+		{"files/run.sh", 0o744, 0o755},
+		{"files", 0o750, 0o750},
+	} {
+		dir := makeFiles(t, site)
+		if err := os.Chmod(filepath.Join(dir, c.name), c.mode); err != nil {
+			t.Fatal(err)
+		}
+		text, _ := packed(t, dir)
+		tree, err := unpackInto(t, text, "a", DefaultLimits)
+		if err != nil {
+			t.Fatal(err)
+		}
+		info, err := os.Stat(filepath.Join(tree, c.name))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := info.Mode().Perm(); got&^c.want != 0 || got&0o700 != c.want&0o700 { // the umask may remove other bits
+			t.Errorf("%s with mode %o is unpacked with %o, want %o", c.name, c.mode, got, c.want)
+		}
+	}
 }
 
 func TestUnpackLeavesOutOtherMachines(t *testing.T) {
