@@ -9,7 +9,6 @@ import (
 	"slices"
 
 	"github.com/settle-cm/settle/cmd/internal/project"
-	"github.com/settle-cm/settle/cmd/internal/remote/bundle"
 	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
 	"github.com/settle-cm/settle/cmd/internal/remote/site"
 	"github.com/settle-cm/settle/model"
@@ -137,20 +136,4 @@ func (p *Payload) SumHelpers(h *hosts.Host) (sums string) {
 		sums += fmt.Sprintf("%x ", hash.Sum(nil))
 	}
 	return sums
-}
-
-// noteKeysInProject returns a note for each signing key that only helper_on: controller keeps from the hosts. Another
-// manifest in the same directory would send the key, unless it also uses that key with helper_on: controller.
-func (p *Payload) noteKeysInProject(h *hosts.Host) (notes model.Problems) {
-	for _, d := range p.listDelegated(h) {
-		for _, key := range d.Keys {
-			if name, fate := p.site.Find(site.Localize(key)); fate == site.Seed {
-				notes = append(notes, model.Problem{ID: d.ID, Note: true, Advice: model.Advice{
-					Message:    "the signing key " + name + " is in the project, so another manifest there would send it to its hosts",
-					Suggestion: "move it out of the project, or name it in " + bundle.IgnoreFile,
-				}})
-			}
-		}
-	}
-	return notes
 }

@@ -97,5 +97,5 @@ func (i *inspector) isSentWith(dirFate Fate, file string) bool {
 		return false
 	}
 	fate, _ = (&scanner{Site: i.Site}).judgeSecret(name) // an unreadable file counts as a key
-	return fate == Sent
+	return fate == Sent && !isSeed(file)
 }

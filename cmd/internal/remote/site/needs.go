@@ -101,6 +101,7 @@ func (s *Site) Inspect(ctx context.Context, src manifests.Source) (*Inspection, 
 	i.Result, i.Delegated = result, append(bodies.Delegated, searchUndecided(result.UndecidedIncludes)...)
 	i.selected = listSelected(i.Manifest, s.Only)
 	i.findInputs(bodies.Inputs)
+	i.addSeeds(bodies.Seeds)
 	for _, matched := range result.Matched { // `for_each` globs must match the same files on the host
 		if path, isLocal := Local(matched); isLocal {
 			i.Named = append(i.Named, path)

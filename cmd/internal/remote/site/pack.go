@@ -25,7 +25,6 @@ type Pack struct {
 	Digest  string
 	Entries []bundle.Entry
 	Held    map[string]Fate // withheld paths, with the reason
-	Seeds   []string        // the Choria seeds among Entries
 
 	// Data returns the tar.gz.
 	Data func() (*spool.Selection, error)
@@ -58,7 +57,6 @@ func (s *Site) Pack(ctx context.Context, needs Needs, name string) (*Pack, error
 		return nil, err
 	}
 	p := &Pack{Entries: slices.Concat(s.common.entries, extra), Held: held, tar: s.snapshot.plain.Select(spans...), answers: map[query]bool{}}
-	p.Seeds = s.listSeeds(p.Entries)
 	hash, crc := sha256.New(), crc32.NewIEEE()
 	if _, err := io.Copy(io.MultiWriter(hash, crc), p.tar.Reader()); err != nil {
 		return nil, err
@@ -185,7 +183,7 @@ func (s *Site) statOnce(name string) (fs.FileInfo, error) {
 
 // scanOnce returns the result of the first scan with these arguments.
 func (s *Site) scanOnce(ctx context.Context, name string, isNamed bool) (*listing, error) {
-	return callOnce(&s.scans, fmt.Sprint(isNamed, " ", name), func() (*listing, error) { return s.scan(ctx, name, isNamed) })
+	return callOnce(&s.scans, fmt.Sprint(isNamed, " ", name), func() (*listing, error) { return s.scanWithoutSeeds(ctx, name, isNamed) })
 }
 
 // callOnce calls f only if results has nothing for key, and returns the stored result.

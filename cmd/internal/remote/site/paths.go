@@ -18,6 +18,7 @@ import (
 type Paths struct {
 	Inputs  []Input
 	Managed []string
+	Seeds   []string // see listSeedPaths
 
 	Delegated []Delegated
 }
@@ -37,7 +38,9 @@ func ReadPaths(ctx context.Context, src manifests.Source) (manifests.Result, *Pa
 		for i, t := range types {
 			types[i].Decode = func(b *model.Body) model.Spec {
 				defer paths.note(b)
-				return t.Decode(b)
+				spec := t.Decode(b)
+				paths.Seeds = append(paths.Seeds, listSeedPaths(b, spec)...)
+				return spec
 			}
 		}
 	}})
