@@ -64,6 +64,15 @@ func ReadGraph(src manifests.Source) (*model.Manifest, [][]int) {
 	return manifests.LoadGraph(typetable.ShareBudget(src, resources.World{}))
 }
 
+// EvaluateName returns the manifest's name, or "" if it cannot be evaluated. A full load reports the reason.
+func EvaluateName(ctx context.Context, src manifests.Source) string {
+	read, err := watchdog.Run(ctx, findLimits(), func() manifests.Result { return readName(src) })
+	if err != nil || read.Manifest == nil {
+		return ""
+	}
+	return read.Manifest.Name
+}
+
 // readName evaluates only the manifest's name. The resulting Manifest has only Name and Identity.
 func readName(src manifests.Source) manifests.Result {
 	m, problems := manifests.Identify(src)

@@ -64,7 +64,8 @@ type File struct {
 	sections map[string]Values
 }
 
-// Open reads the facts file for the given inventory sources. name is the manifest's `name`, or "".
+// Open reads the facts file for the given inventory sources. name is the manifest's `name`, the result of LabelStage,
+// or "".
 func Open(sources []string, manifest, name string) *File {
 	f := &File{Path: Locate(sources), Values: Values{}, section: name, sections: map[string]Values{}}
 	if f.Path == "" {
@@ -94,6 +95,28 @@ func (f *File) Inherit(former string) *File {
 		f.Former = former
 	}
 	return f
+}
+
+// stageSeparator stands between the two names in a section's label.
+const stageSeparator = " as "
+
+// LabelStage returns the label of one stage's section, such as "shop-${var.stage} as shop-test". name is the manifest's
+// unevaluated `name`, and stage is its value, or "" if all stages have one section.
+func LabelStage(name, stage string) string {
+	if stage == "" {
+		return name
+	}
+	return name + stageSeparator + stage
+}
+
+// HasStages reports whether the file has a section for any stage of name.
+func (f *File) HasStages(name string) bool {
+	for label := range f.sections {
+		if strings.HasPrefix(label, name+stageSeparator) {
+			return true
+		}
+	}
+	return false
 }
 
 // IsForeign reports whether the file has content that settle has not written.

@@ -36,7 +36,7 @@ func (p *peers) readFacts(name string, ids []string) []manifests.InventoryValue 
 // cannot detect this, because without groups a template never reaches another host's facts.
 func CheckWithoutHosts(manifest string, head project.Head) model.Problems {
 	f := factsfile.Open(head.Hosts, manifest, head.Name).Inherit(head.FormerName)
-	if f.IsOurs && (len(f.Values) > 0 || len(f.Problems) > 0) {
+	if f.IsOurs && (len(f.Values) > 0 || len(f.Problems) > 0 || f.HasStages(head.Name)) {
 		return model.Problems{manifests.RefuseWithoutHosts(model.Pos{File: manifest})}
 	}
 	return nil
