@@ -70,10 +70,19 @@ func (l *Loaded) checkPeers(read *manifests.Result) model.Problems {
 	switch m := l.options.Mode; {
 	case lacksHosts && NeedsPeers(m):
 		return model.Problems{manifests.RefuseWithoutHosts(l.Peers.FirstUse)} // other errors may be a consequence
+	case l.Peers.HostVars != model.Pos{} && !l.Inventory().IsListed && NeedsPeers(m) && l.hasHostsKey():
+		return model.Problems{RefuseHostVars(l.Peers.HostVars)}
 	case len(l.Peers.Problems) > 0 && (m == mode.Validate || m == mode.Render):
 		return slices.Concat(read.Problems, l.Peers.Problems).Sort()
 	}
 	return read.Problems
+}
+
+// RefuseHostVars returns the validation error for a template that reads hostvars, in a run without the manifest's inventory.
+func RefuseHostVars(at model.Pos) model.Problem {
+	p := manifests.RefuseWithoutHosts(at)
+	p.Message = "the template reads hostvars of other hosts, but this run does not use the manifest's file of hosts"
+	return p
 }
 
 // NeedsPeers reports whether a command needs the facts of other hosts for a correct result.

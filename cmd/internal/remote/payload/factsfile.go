@@ -51,8 +51,11 @@ func (p *Payload) checkFacts() model.Problems {
 		return nil
 	}
 	for i := range p.selected {
-		if at := p.ForeseePeers(&p.selected[i]).FirstUse; at != (model.Pos{}) {
-			return model.Problems{manifests.RefuseWithoutHosts(at)}
+		switch peers := p.ForeseePeers(&p.selected[i]); {
+		case peers.FirstUse != model.Pos{}:
+			return model.Problems{manifests.RefuseWithoutHosts(peers.FirstUse)}
+		case peers.HostVars != model.Pos{} && p.Sources == nil && p.site.HasHosts:
+			return model.Problems{project.RefuseHostVars(peers.HostVars)}
 		}
 	}
 	return CheckWithoutHosts(p.Path, p.site.Head)
