@@ -3,7 +3,6 @@ package exec
 import (
 	"errors"
 	"fmt"
-	"regexp"
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/posix"
@@ -25,7 +24,7 @@ func adviseShell(guards []model.GuardResult, err error) error {
 
 // sudoNeedsTerminal matches the message of a sudo that cannot prompt for its password. sudo then exits 1 without running the
 // test, so that exit code is not the guard's result. `sudo -n`, which tests whether a password is needed, has another message.
-var sudoNeedsTerminal = regexp.MustCompile(`(?m)^sudo: (a terminal is required|no tty present)`)
+var sudoNeedsTerminal = model.Pattern(`(?m)^sudo: (a terminal is required|no tty present)`)
 
 var errSudoInGuard = errors.New("sudo needs a password, but a guard has no terminal: write a guard that needs no sudo")
 
