@@ -29,7 +29,7 @@ const (
 	Searches                      // a pipe ends in grep or wc
 	PrecedesAnd                   // a failure only skips the rest of an && list, and the text goes on
 	InTestedList                  // a cd is in a list or function whose status is tested
-	IsNegated                     // a command after ! is followed by another command
+	IsNegated                     // the status of a command after ! is lost
 )
 
 // Exception is a Cause with its place.
