@@ -12,7 +12,7 @@ func TestEachLoadHasItsOwnGivenValues(t *testing.T) {
 	p := &Project{}
 	for _, text := range []string{"first", "second"} {
 		p.Loaded = &project.Loaded{}
-		p.Source.Inputs.Vars = []manifests.Given{{Key: "token", Text: text}}
+		p.Source.Vars = []manifests.Given{{Key: "token", Text: text}}
 		if got := p.recallGiven(); !slices.Equal(got, []string{"token=" + text}) {
 			t.Errorf("%s load: got %q", text, got)
 		}

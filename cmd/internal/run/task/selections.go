@@ -176,6 +176,14 @@ func (s *Selections) listWrappers() (steps []func(engine.Act) engine.Act) {
 	return steps
 }
 
+// addResult merges o into the earlier results of its resource.
+func (s *Selections) addResult(o *model.Result) {
+	if s.results[o.ID].Status.IsDue() && o.Status.IsDue() {
+		s.repeats[o.ID] = addRepeat(s.repeats[o.ID], o)
+	}
+	s.results[o.ID] = mergeResults(s.results[o.ID], *o)
+}
+
 // End stores the results of the selection, and reports whether another selection follows. isStopped means that a
 // signal or an error has stopped the run.
 func (s *Selections) End(results []model.Result, isStopped bool) (goesOn bool) {
@@ -193,10 +201,7 @@ func (s *Selections) End(results []model.Result, isStopped bool) (goesOn bool) {
 		if hasRun(&o) {
 			s.ranWith[o.ID], s.reportable = readings, append(s.reportable, s.manifest.Resources[n])
 		}
-		if s.results[o.ID].Status.IsDue() && o.Status.IsDue() {
-			s.repeats[o.ID] = addRepeat(s.repeats[o.ID], &o)
-		}
-		s.results[o.ID] = mergeResults(s.results[o.ID], o)
+		s.addResult(&o)
 	}
 	for _, n := range s.manifest.Order {
 		// A formatter may be concurrent.

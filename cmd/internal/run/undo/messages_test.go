@@ -17,7 +17,8 @@ func TestHideMessages(t *testing.T) {
 	}{
 		"no warning": {model.MessageWarning, model.Messages{note}, model.Messages{note}},
 		"two warnings": {
-			model.MessageWarning, model.Messages{warning, note, warning},
+			model.MessageWarning,
+			model.Messages{warning, note, warning},
 			model.Messages{note, {Kind: model.MessageWarning, Text: hidden}},
 		},
 		"an alert": {model.MessageNote, model.Messages{alert}, model.Messages{{Kind: model.MessageNote, Text: hidden}}},
