@@ -72,7 +72,6 @@ var environmentVariables = []manpage.Entry{
 	{Name: "SETTLE_PROP_NAME", Meaning: "set for the program of a type: the property NAME. SETTLE_CHANGED names those that differ. SETTLE_WRITTEN_NAME is the path of a file as the manifest writes it"},
 	{Name: "SETTLE_DROPPED_NAME", Meaning: "set for the program of a type: the items that the list NAME, which has adds: true, has lost since the last apply"},
 	{Name: "SETTLE_HIDDEN_NAME", Meaning: "set for the program of a type: the keys of the map NAME whose values contain a secret"},
-	{Name: "SETTLE_EDITION", Meaning: "set for the program of a type: always 3"},
 	{Name: "SETTLE_UPGRADE_VERSION", Meaning: "set for on_upgrade of a provision: the version to upgrade to"},
 }
 
