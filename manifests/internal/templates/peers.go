@@ -2,6 +2,7 @@ package templates
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	"github.com/settle-cm/settle/manifests/internal/inventory"
@@ -10,12 +11,16 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-var harmlessHostVars = model.Pattern(`(?s)\{#.*?#\}|hostvars\[\s*inventory_hostname\s*\]`)
+var (
+	harmlessHostVars = model.Pattern(`(?s)\{#.*?#\}|hostvars\[\s*inventory_hostname\s*\]`)
+	jinjaCode        = model.Pattern(`(?s)\{\{.*?\}\}|\{%.*?%\}`)
+)
 
 // noteHostVars records the first template that uses hostvars for another host. It searches the source, because a loop over
 // other hosts never runs if the inventory has none.
 func (r *rendering) noteHostVars(path, text string) {
-	if strings.Contains(text, "hostvars") && strings.Contains(harmlessHostVars().ReplaceAllString(text, ""), "hostvars") {
+	hasHostVars := func(s string) bool { return strings.Contains(s, "hostvars") }
+	if hasHostVars(text) && slices.ContainsFunc(jinjaCode().FindAllString(harmlessHostVars().ReplaceAllString(text, ""), -1), hasHostVars) {
 		r.set.HostVars = cmp.Or(r.set.HostVars, model.Pos{File: path})
 	}
 }
