@@ -23,7 +23,8 @@ func TestCollectMasks(t *testing.T) {
 		{"encoded lines", "::add-mask::first%0Asecond\nsecond\n", "::add-mask::***\n***\n", []string{"first\nsecond", "first%0Asecond"}},
 		{
 			"a PEM block", "::add-mask::-----BEGIN A-----\nc2Vj\r\n\ncmV0\n-----END A-----\ndone\ncmV0\n",
-			"::add-mask::***\n***\r\n\n***\n-----END A-----\ndone\n***\n", []string{"-----BEGIN A-----", "c2Vj", "cmV0"},
+			"::add-mask::***\n***\r\n\n***\n-----END A-----\ndone\n***\n",
+			[]string{"-----BEGIN A-----", "c2Vj", "cmV0"},
 		},
 		{
 			"two PEM blocks", "::add-mask::-----BEGIN A-----\nc2Vj\n-----END A-----\n-----BEGIN B-----\ncmV0\n-----END B-----\n",

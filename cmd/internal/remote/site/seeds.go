@@ -48,7 +48,7 @@ var seedWord = model.Pattern(`[^\s='"]+\.seed\b`)
 // listSeedPaths returns the paths of the seeds that a provision uses on the host: its jwt_signing_key, and the seeds in
 // its helper's command line or environment.
 func listSeedPaths(b *model.Body, spec model.Spec) (paths []string) {
-	if b.Ref.Type != "provision" || b.Off || b.Delegation != nil || spec == nil {
+	if b.Type != "provision" || b.Off || b.Delegation != nil || spec == nil {
 		return nil
 	}
 	shown := spec.About().Shown
