@@ -45,7 +45,7 @@ linters:
           files: ["**/model/**", "**/manifests/**", "**/resources/**", "**/providers/**"]
           deny:
             - {pkg: github.com/alecthomas/kong, desc: only cmd knows the command line}
-            - {pkg: github.com/charmbracelet/log, desc: only cmd has a logger}
+            - {pkg: charm.land/log, desc: only cmd has a logger}
             - {pkg: log, desc: only cmd has a logger}
             - {pkg: log/slog, desc: only cmd has a logger}
     dupl:

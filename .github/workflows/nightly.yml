@@ -13,7 +13,7 @@ jobs:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with: {fetch-depth: 0, persist-credentials: false}
       - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
-        with: {go-version: "1.26", check-latest: true}
+        with: {go-version: "1.27", check-latest: true}
       - name: remove the runner's Docker, which the disposable machines would inherit
         run: sudo apt-get purge -qy '?installed ?name("^(docker-|containerd|moby-)")'
       # The step pipelines installs its programs with the conda of GitHub's image.

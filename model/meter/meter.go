@@ -1,11 +1,12 @@
 // Package meter compiles and runs code in the language of github.com/expr-lang/expr
-// within a budget. The library bounds neither time nor the length of texts: forty
-// doublings of a text fit into one line. So every operand passes through a function that
-// counts the steps of its operation before the operation runs.
+// within a budget. The library does not bound time, and has no budget that several evaluations
+// share. So every operand passes through a function that counts the steps of its operation
+// before the operation runs.
 package meter
 
 import (
 	"errors"
+	"math"
 	"reflect"
 	"slices"
 
@@ -63,7 +64,8 @@ func (p *Program) RunWithin(b *budget.Budget, env any) (any, error) {
 	if b != nil && b.Large {
 		p.limit = mostSteps
 	}
-	result, err := expr.Run(p.code, env)
+	machine := vm.VM{MemoryBudget: math.MaxInt32} // the steps bound the memory; the library's default is one megabyte
+	result, err := machine.Run(p.code, env)
 	switch {
 	case !b.Spend(budget.Steps, min(p.steps, p.limit)):
 		return nil, b.Err()

@@ -70,6 +70,12 @@ func TestEndlessWorkIsStopped(t *testing.T) {
 	}
 }
 
+func TestAnExpressionMakesMegabytesOfText(t *testing.T) {
+	if got, err := compile(t, `len(join(map(1..30, long), ""))`, nil).Run(env); got != 3_000_000 {
+		t.Errorf("got %v, %v", got, err)
+	}
+}
+
 func TestEvaluationsShareABudget(t *testing.T) {
 	b := new(budget.Budget)
 	p := compile(t, `long == long + ""`, b)

@@ -119,7 +119,7 @@ func (w *walker) checkBuiltin(words []string, i int, front string) *reason {
 		return &inName
 	case name == "printf":
 		return checkPrintf(words, i, front)
-	case name == "test" || name == "[" || name == "[[":
+	case name == "test" || name == "[" || name == posixTest:
 		return w.checkTest(words, i)
 	}
 	return nil

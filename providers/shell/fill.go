@@ -237,10 +237,18 @@ func newForm(text string, placeholders []model.Placeholder) *form {
 	return f
 }
 
+// posixTest replaces [[ in a text that is parsed as POSIX. The parser refuses [[, but dash reads it as an ordinary word.
+// The same length keeps the offsets.
+const posixTest = "[_"
+
 // parsePlaces parses the text and returns the place of each placeholder.
 func (f *form) parsePlaces(parser *syntax.Parser, language syntax.LangVariant) ([]place, error) {
 	syntax.Variant(language)(parser)
-	file, err := parser.Parse(strings.NewReader(f.text), "")
+	text := f.text
+	if language == syntax.LangPOSIX {
+		text = strings.ReplaceAll(text, "[[", posixTest)
+	}
+	file, err := parser.Parse(strings.NewReader(text), "")
 	if err != nil {
 		return nil, f.newParseError(err)
 	}

@@ -44,6 +44,7 @@ func TestFill(t *testing.T) {
 		want       string
 	}{
 		{"a word", "echo %", []string{"a b"}, "echo 'a b'"},
+		{"a test of bash under sh", "[[ -f % ]] && ls [[:alpha:]]%", []string{"a b", "c"}, "[[ -f 'a b' ]] && ls [[:alpha:]]'c'"},
 		{"an empty word", "echo %", []string{""}, "echo ''"},
 		{"a quote", "echo %", []string{"it's"}, `echo 'it'\''s'`},
 		{"part of a word", "echo a%b", []string{"$x"}, "echo a'$x'b"},

@@ -25,9 +25,6 @@ var update = flag.Bool("update", false, "rewrite the golden files in testdata/re
 func golden(t *testing.T, name string, got []byte) {
 	t.Helper()
 	path := filepath.Join("..", "..", "..", "..", "testdata", "reports", name)
-	if name == "hostile.jsonl" { // for invalid UTF-8, Go 1.26 writes the escape and Go 1.27 the character
-		got = []byte(strings.ReplaceAll(string(got), "\ufffd", `\ufffd`))
-	}
 	if *update {
 		if err := os.WriteFile(path, got, 0o644); err != nil {
 			t.Fatal(err)

@@ -11,8 +11,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/charmbracelet/log"
-	"github.com/muesli/termenv"
+	"charm.land/log/v2"
+	"github.com/charmbracelet/colorprofile"
 	"golang.org/x/term"
 
 	"github.com/settle-cm/settle/cmd/internal/report/escape"
@@ -104,9 +104,9 @@ func NewConsole(w io.Writer, o Options) *Console {
 		level = log.DebugLevel
 	}
 	c.Logger = log.NewWithOptions(c.Stream, log.Options{Level: level, TimeFunction: log.NowUTC, TimeFormat: time.TimeOnly})
-	palette := termenv.Ascii
+	palette := colorprofile.NoTTY
 	if c.Color {
-		palette = termenv.ANSI
+		palette = colorprofile.ANSI
 	}
 	c.SetColorProfile(palette)
 	styles := log.DefaultStyles()

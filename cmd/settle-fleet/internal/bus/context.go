@@ -175,7 +175,7 @@ func (c *Context) options() (options []nats.Option, err error) {
 
 // NewKey makes a key for a user and returns its seed and its public part.
 func NewKey() (seed []byte, public string, err error) {
-	pair, err := nkeys.CreateUser()
+	pair, err := nkeys.CreateUser(nkeys.AlgEd25519)
 	if err != nil {
 		return nil, "", err
 	}

@@ -1,7 +1,7 @@
 name: set up Go
 description: Stands in for actions/setup-go, which puts its Go first in PATH and sets GOTOOLCHAIN for the rest of the job
 inputs:
-  go-version: {description: "a version without its patch, such as 1.26"}
+  go-version: {description: "a version without its patch, such as 1.27"}
   check-latest: {description: whether to get the newest patch}
   cache: {description: it is ignored}
 runs:
