@@ -138,9 +138,6 @@ func (c *checker) visitOptional(n ast.Node, optional bool) {
 }
 
 func (c *checker) visitCall(n *ast.BuiltinNode) {
-	if !slices.Contains(value.Functions, n.Name) {
-		c.refuse(n, fmt.Sprintf("unknown function %q in a condition", n.Name), "")
-	}
 	c.sorts = c.sorts || n.Name == "sort" || n.Name == "uniq"
 	c.visitAll(n.Arguments...)
 }

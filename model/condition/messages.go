@@ -39,6 +39,7 @@ var rewordings = sync.OnceValue(func() []rewording {
 		{`^unexpected token Operator\("=~"\)$`, `"=~" does not compare`, "write matches", false},
 		{`^unexpected token Operator\("="\)$`, `"=" does not compare`, "write ==", false},
 		{`^unexpected token \w+\((".*")\)$`, `unexpected $1`, "put and, or, or an operator between two values; use onlyif for a command that decides", false},
+		{`^unknown name (\w+)$`, `unknown function "$1" in a condition`, "", false},
 		{`^invalid char escape$`, "a backslash in quotes begins no known escape", "double it, or put the text in backquotes", false},
 		{`^literal not terminated$`, "a quote is not closed", "", false},
 		{`^unrecognized character: .*'(.*)'$`, `"$1" is not allowed in a condition`, "quote texts", false},

@@ -110,7 +110,10 @@ func NewConsole(w io.Writer, o Options) *Console {
 	}
 	c.SetColorProfile(palette)
 	styles := log.DefaultStyles()
-	styles.Levels[log.WarnLevel] = styles.Levels[log.WarnLevel].SetString("warning:").UnsetMaxWidth() // as in reports
+	for level, style := range styles.Levels {
+		styles.Levels[level] = style.UnsetWidth() // a fixed width would pad INFO, and wrap the next label
+	}
+	styles.Levels[log.WarnLevel] = styles.Levels[log.WarnLevel].SetString("warning:") // as in reports
 	c.SetStyles(styles)
 	return c
 }
