@@ -195,10 +195,11 @@ func (l *loaded) noteEarlyFact(all []model.Resource, r *model.Resource) {
 	}
 	for _, e := range r.Upstream {
 		if on := &all[e.On]; on.Off == nil && on.Spec.About().Check && !on.IsOpener() {
-			l.sink.Note(model.Problem{Pos: r.Pos, ID: r.ID(), Advice: model.Advice{
+			l.sink.Note(model.Problem{
+				Pos: r.Pos, ID: r.ID(),
 				Message:    "its file is read before " + on.ID() + " runs, because that command has unchanged: true",
 				Suggestion: "give the fact late: true",
-			}})
+			})
 			return
 		}
 	}

@@ -20,13 +20,15 @@ func project(text string, files, library map[string]string) (manifests.Source, [
 	for name, data := range library {
 		shipped[name] = &fstest.MapFile{Data: []byte(data)}
 	}
-	src := manifests.Source{Path: "m.yaml", Dir: "/srv", Bytes: []byte(text)}
-	src.Folders = manifests.Folders{Library: shipped, Program: table.Program, Guards: table.Guards}
-	src.Include = func(path string) ([]byte, error) {
-		if data, ok := files[strings.TrimPrefix(path, "/srv/")]; ok {
-			return []byte(data), nil
-		}
-		return nil, fs.ErrNotExist
+	src := manifests.Source{
+		Path: "m.yaml", Dir: "/srv", Bytes: []byte(text),
+		Folders: manifests.Folders{Library: shipped, Program: table.Program, Guards: table.Guards},
+		Include: func(path string) ([]byte, error) {
+			if data, ok := files[strings.TrimPrefix(path, "/srv/")]; ok {
+				return []byte(data), nil
+			}
+			return nil, fs.ErrNotExist
+		},
 	}
 	return src, table.Types
 }

@@ -88,7 +88,7 @@ func (w *Waiting) Check(context.Context, Ask) (Decision, error) {
 	const awaits = "it uses a fact that is known after "
 	d := Decision{
 		Act: true, Reason: awaits + ListPaths(w.After),
-		Prediction: Prediction{MayChange: true, Hedged: true}, Basis: Basis{Unread: w.Unread},
+		MayChange: true, Hedged: true, Unread: w.Unread,
 	}
 	if len(w.After) > 1 && len(w.Unread) == 0 {
 		d.Brief.Reason = awaits + w.After[0]

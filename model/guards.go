@@ -179,8 +179,8 @@ func (g *InstanceGuard) check(ctx context.Context, ask Ask) (Decision, error) {
 	cached := g.results[pass]
 	if cached == nil {
 		d, err := g.run(ctx, Ask{
-			ID: ask.ID, CheckMode: CheckMode{SkipGuards: ask.SkipGuards, Preview: ask.Preview},
-			Lookups: Lookups{Recall: ask.Recall}, Progress: RunProgress{IsRepeated: ask.Progress.IsRepeated},
+			ID: ask.ID, SkipGuards: ask.SkipGuards, Preview: ask.Preview,
+			Recall: ask.Recall, Progress: RunProgress{IsRepeated: ask.Progress.IsRepeated},
 		})
 		cached = &guardOutcome{d, err, !ask.Planned.Early && ask.Planned.State == nil && len(d.Unread) == 0}
 		g.results[pass] = cached

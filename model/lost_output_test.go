@@ -7,7 +7,7 @@ import (
 )
 
 func TestLostOutputLastsUntilTheCommandRunsAgain(t *testing.T) {
-	command := &model.Resource{Ref: model.Ref{Type: "exec", Name: "dump"}}
+	command := &model.Resource{Type: "exec", Name: "dump"}
 	id := command.ID()
 	for name, test := range map[string]struct {
 		next   model.Record

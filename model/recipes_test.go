@@ -17,7 +17,7 @@ func parseGraph(text string) *model.Manifest {
 	}
 	upstream := make([][]int, len(words))
 	for n, word := range words {
-		r := model.Resource{Ref: model.Ref{Type: "exec", Name: word[:1]}}
+		r := model.Resource{Type: "exec", Name: word[:1]}
 		r.Exec = &model.Exec{IsTask: word[0] <= 'Z'}
 		for _, name := range word[1:] {
 			r.Upstream, upstream[n] = append(r.Upstream, model.Edge{On: index[name]}), append(upstream[n], index[name])

@@ -34,7 +34,7 @@ func TestRetellGoesByCauses(t *testing.T) {
 		{Changed, "service", []Cause{{Kind: CauseRemoved}}, "no longer in the manifest", "no longer in the manifest"},
 		{Changed, "exec", nil, "creates /a is missing", "/a was missing"}, // as a release stored it
 	} {
-		r := ResourceReport{Declaration: Declaration{Type: c.typ}, Status: c.status, Causes: c.causes, Reason: c.reason}
+		r := ResourceReport{Type: c.typ, Status: c.status, Causes: c.causes, Reason: c.reason}
 		if got := r.Retell(); got != c.want {
 			t.Errorf("%s %q: got %q, want %q", c.typ, c.reason, got, c.want)
 		}

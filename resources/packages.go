@@ -4,7 +4,6 @@ import (
 	"context"
 
 	"github.com/settle-cm/settle/model"
-	"github.com/settle-cm/settle/model/packages"
 	"github.com/settle-cm/settle/providers/apt"
 	"github.com/settle-cm/settle/providers/dnf"
 	"github.com/settle-cm/settle/providers/facts"
@@ -19,8 +18,8 @@ import (
 func packageManagers(env *kit.Env, sources *declaredSources) pkg.Options {
 	a := newApt(env)
 	d := dnf.Manager{
-		Programs: packages.Programs{Run: proc.Run, Command: env.System, Explain: dnf.FirstError},
-		Holder:   system.LockHolder, Process: system.DescribeProcess, Files: system.Stamp,
+		Run: proc.Run, Command: env.System, Explain: dnf.FirstError,
+		Holder: system.LockHolder, Process: system.DescribeProcess, Files: system.Stamp,
 	}
 	return pkg.Options{
 		Managers: map[string]pkg.Manager{
@@ -54,18 +53,16 @@ func bindDnf(d dnf.Manager) pkg.Manager {
 		Stamp: d.Stamp, Table: d.Table, Offers: d.Offers, Simulate: d.Simulate, Apply: d.Apply,
 		Interrupted: d.Interrupted, Repair: d.Repair, Update: d.Update, IndexTime: d.IndexTime, IndexStamp: d.IndexStamp,
 		Hold: d.Hold, LockHolder: d.LockHolder, IsLocked: d.IsLocked,
-		Index:  pkg.Index{Sources: []string{"/etc/yum.repos.d"}, ChangedSources: d.ChangedSources, QueriesLock: true},
+		Sources: []string{"/etc/yum.repos.d"}, ChangedSources: d.ChangedSources, QueriesLock: true,
 		Groups: d.Groups,
 		Enable: func(ids []string) pkg.Manager {
 			wider := d
 			wider.Enabled = ids
 			return bindDnf(wider)
 		},
-		Files: pkg.Files{
-			Suffix: ".rpm", Inspect: d.Inspect, AddsSource: d.AddsSource, JoinName: dnf.JoinName, Multilib: true,
-			Contents: pkg.Contents{FindHolders: d.FindHolders, ListFiles: d.ListFiles},
-		},
-		Marks: pkg.Marks{Automatic: d.Automatic, MarksStamp: d.MarksStamp, MarkManual: d.MarkManual, MarkAutomatic: d.MarkAutomatic},
+		Suffix: ".rpm", Inspect: d.Inspect, AddsSource: d.AddsSource, JoinName: dnf.JoinName, Multilib: true,
+		FindHolders: d.FindHolders, ListFiles: d.ListFiles,
+		Automatic: d.Automatic, MarksStamp: d.MarksStamp, MarkManual: d.MarkManual, MarkAutomatic: d.MarkAutomatic,
 	}
 }
 
@@ -75,8 +72,8 @@ func repositories(env *kit.Env) model.Type {
 
 func newApt(env *kit.Env) apt.Manager {
 	return apt.Manager{
-		Programs: packages.Programs{Run: proc.Run, Command: env.System, Explain: apt.FirstError},
-		Holder:   system.LockHolder, Files: system.Stamp,
+		Run: proc.Run, Command: env.System, Explain: apt.FirstError,
+		Holder: system.LockHolder, Files: system.Stamp,
 	}
 }
 

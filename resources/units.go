@@ -89,7 +89,7 @@ func LoadOwedUnits(w World, preview bool) []model.Problem {
 	}
 	path, _ := os.Readlink(filepath.Join(owedReloads, notes[0].Name()))
 	say := func(text string, isNote bool) []model.Problem {
-		return []model.Problem{{Advice: model.Advice{Message: "an earlier run did not finish its change of " + path + ": " + text}, Note: isNote}}
+		return []model.Problem{{Message: "an earlier run did not finish its change of " + path + ": " + text, Note: isNote}}
 	}
 	if preview {
 		return say("apply runs systemctl daemon-reload first", true)

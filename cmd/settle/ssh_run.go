@@ -83,7 +83,7 @@ func (c *runCommand) run(a *app) []exit.Ending {
 	}
 	ctx, stop := a.signals.Watch(context.Background(), time.Minute)
 	defer stop()
-	flags := &operator.Flags{Targets: c.Remote, Rollout: operator.Rollout{Pace: c.Pace}}
+	flags := &operator.Flags{Targets: c.Remote, Pace: c.Pace}
 	remote := a.newRemote(ctx, mode.Run, cmp.Or(manifest, argfiles.DefaultManifest), flags, valueFlags{vaultFlags: c.vaultFlags})
 	remote.Publish = a.publishOptions(mode.Run, reportFlags{CI: "none"})
 	remote.Format, remote.NoManifest, remote.Shell = c.Output, true, text

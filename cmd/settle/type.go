@@ -91,8 +91,7 @@ func (c *typeTestCommand) run(a *app) []exit.Ending {
 	defer stop()
 	suite, refused := typetest.Open(ctx, c.Name, c.Manifest)
 	if refused != nil {
-		var problems model.Problems
-		if errors.As(refused, &problems) {
+		if problems, ok := errors.AsType[model.Problems](refused); ok {
 			publish.PrintProblems(a.err, &model.Report{Problems: problems}, a.Quiet)
 			refused = exit.Refuse(refused.Code, "the type %s has %s", c.Name, model.CountNoun(len(problems), "problem"))
 		}

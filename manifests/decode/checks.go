@@ -62,7 +62,7 @@ func (d *decoder) decodeQuestions(f file, k schema.QuestionKey, prefix string) {
 		}
 		body := d.resetBody(model.Ref{Type: v.Name, Name: name.Text}, name.Pos, f.base)
 		frame.Ref, frame.MayBeOff, frame.ID = &body.Ref, false, k.Prefix+prefix+name.Text
-		r := resource{found: found, off: f.off, waiting: waiting{deciding: f.waits}}
+		r := resource{found: found, off: f.off, deciding: f.waits}
 		d.decodeCheck(frame, outline.Item{Type: v, Properties: under}, &r, isBare)
 	}
 }
@@ -114,12 +114,13 @@ func (d *decoder) decodeCheck(frame eval.Frame, item outline.Item, r *resource, 
 }
 
 func newCheck(id string, body *model.Body) entry.Check {
-	c := entry.Check{References: slices.Clone(body.Each("covers")), HasCovers: body.Has("covers"), For: body.Duration("for"), Check: model.Check{
+	c := entry.Check{
+		References: slices.Clone(body.Each("covers")), HasCovers: body.Has("covers"), For: body.Duration("for"),
 		ID: id, Pos: body.Pos, Tries: max(1, body.Values["tries"].Int), TrySleep: trySleep(body),
 		Patience: model.DefaultPatience, Undoes: body.Bool("undo") || !body.Has("undo"),
 		Passes:      max(1, body.Values["passes"].Int),
 		HasPatience: body.Has("patience"), ListScripts: body.Hooks.ListScripts,
-	}}
+	}
 	c.IsForApply = body.Bool("apply")
 	if c.HasPatience {
 		c.Patience = body.Duration("patience")

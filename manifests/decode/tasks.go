@@ -48,7 +48,7 @@ func (d *decoder) selectTypes(f file) schema.Types {
 func (d *decoder) decodeTask(f file, item outline.Item, defs *defaults) {
 	d.out.HasHiddenEdges = true // disabled tasks are dropped, and may have notified a handler
 	id := model.Ref{Type: item.Type.Name, Name: item.Name.Value}.String()
-	frame := eval.Frame{File: f.File, Dir: f.base.Dir, Scope: f.scope, MayBeOff: true, Subject: entry.Subject{ID: id}}
+	frame := eval.Frame{File: f.File, Dir: f.base.Dir, Scope: f.scope, MayBeOff: true, ID: id}
 	t, ok := d.readTask(f, frame, item)
 	if !ok {
 		return

@@ -54,7 +54,7 @@ func (e *Env) mergeInPlay(r *role, winner, ofManifest *variable) *variable {
 	if known := r.merged[winner]; known != nil {
 		return known
 	}
-	merged := &variable{declaration: declaration{name: winner.name, pos: file.Pos(own), file: file}}
+	merged := &variable{name: winner.name, pos: file.Pos(own), file: file}
 	all := slices.Concat(r.List(rolevars.Default, winner.name), []*variable{ofManifest}, r.List(rolevars.Vars, winner.name), r.List(rolevars.Included, winner.name))
 	var n *yaml.Node
 	for all[len(all)-1] != winner { // a command-line value beats the role values listed after it

@@ -136,7 +136,7 @@ func (p projectFiles) Decrypt(f lookups.File) (text string, ok bool, err error) 
 	e.noteRead(outside.WholeFile + f.Path)
 	if opened.err != nil && e.MayLackKeys() && e.files.MaySkip(opened.err) {
 		e.locked = true
-		e.sink.Note(model.Problem{Pos: model.Pos{File: p.Show(f.Path)}, Advice: model.Advice{Message: "it is not checked, because " + opened.err.Error()}})
+		e.sink.Note(model.Problem{File: p.Show(f.Path), Message: "it is not checked, because " + opened.err.Error()})
 		return "", false, nil
 	}
 	return string(opened.text), opened.err == nil, opened.err

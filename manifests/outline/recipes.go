@@ -111,7 +111,7 @@ func (w walker) splitArguments(properties *yaml.Node) {
 			continue
 		}
 		words := newNode(n, yaml.SequenceNode, "!!seq")
-		for _, word := range strings.Fields(n.Value) {
+		for word := range strings.FieldsSeq(n.Value) {
 			words.Content = append(words.Content, newText(n, word))
 		}
 		properties.Content[at] = words

@@ -28,7 +28,7 @@ func (f *File) Decrypt(abs string, decrypt func(string, []byte) ([]byte, error),
 	switch pos := (model.Pos{File: f.Path}); {
 	case err == nil:
 	case maySkip != nil && maySkip(err):
-		sink.Note(model.Problem{Pos: pos, Advice: model.Advice{Message: "its values are not checked, because " + err.Error()}})
+		sink.Note(model.Problem{Pos: pos, Message: "its values are not checked, because " + err.Error()})
 	default:
 		sink.Refuse(model.Problem{Pos: pos, Advice: model.AdviceOf(err)})
 	}
@@ -56,7 +56,7 @@ func ParseHidden(file File, sink *entry.Sink) (Parsed, bool) {
 		editor = "ansible-vault edit "
 	}
 	for _, p := range own.Problems() {
-		sink.Refuse(model.Problem{Pos: p.Pos, Advice: model.Advice{Message: "the decrypted text is not a valid map of values", Suggestion: "correct it with " + editor + file.Path}})
+		sink.Refuse(model.Problem{Pos: p.Pos, Message: "the decrypted text is not a valid map of values", Suggestion: "correct it with " + editor + file.Path})
 	}
 	return Parsed{File: &parse.File{Path: file.Path}}, false
 }

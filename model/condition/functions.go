@@ -53,7 +53,7 @@ func onStrings(name string, signature any, call func([]string) (any, error)) exp
 }
 
 func newCallError(message, suggestion string) *Error {
-	return &Error{Line: 1, Column: 1, Advice: model.Advice{Message: message, Suggestion: suggestion}}
+	return &Error{Line: 1, Column: 1, Message: message, Suggestion: suggestion}
 }
 
 // trimSlashes removes the slashes at the end of a path, as the programs dirname and basename do.

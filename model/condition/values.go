@@ -21,7 +21,7 @@ import (
 // is an error, except in a comparison, because the empty string could end up in a file.
 func CompileValue(text string, names Names) (*Condition, error) {
 	if strings.Contains(text, "//") && strings.Contains(quoted().ReplaceAllString(text, ""), "//") { // expr would treat the rest as a comment
-		return nil, &Error{Line: 1, Column: 1, Advice: model.Advice{Message: `"//" does not divide`, Suggestion: "write int(A / B)"}}
+		return nil, &Error{Line: 1, Column: 1, Message: `"//" does not divide`, Suggestion: "write int(A / B)"}
 	}
 	return compile(text, names, true)
 }
@@ -63,9 +63,9 @@ func (c *Condition) run(inputs map[string]any) (any, *Error) {
 	case err == nil:
 		return result, nil
 	case errors.Is(err, meter.ErrTooLong):
-		mistake = &Error{Line: 1, Column: 1, Advice: model.Advice{Message: "the condition would take too long: it visits every item of long lists", Suggestion: "compute the value outside and set a variable"}}
+		mistake = &Error{Line: 1, Column: 1, Message: "the condition would take too long: it visits every item of long lists", Suggestion: "compute the value outside and set a variable"}
 	case errors.Is(err, meter.ErrOverflow):
-		mistake = &Error{Line: 1, Column: 1, Advice: model.Advice{Message: meter.ErrOverflow.Error(), Suggestion: "compute with a larger unit"}}
+		mistake = &Error{Line: 1, Column: 1, Message: meter.ErrOverflow.Error(), Suggestion: "compute with a larger unit"}
 	case !ok:
 		mistake = rewordError(c.checker.text, err)
 	}
@@ -146,7 +146,7 @@ func toNumber(f float64) (any, error) {
 func joinOption() expr.Option {
 	return expr.Function("join", func(params ...any) (any, error) {
 		if items, _ := params[0].([]any); slices.Contains(items, nil) {
-			return nil, &Error{Line: 1, Column: 1, Advice: model.Advice{Message: "join cannot join null or a missing key", Suggestion: "drop such items: filter(LIST, # != nil)"}}
+			return nil, &Error{Line: 1, Column: 1, Message: "join cannot join null or a missing key", Suggestion: "drop such items: filter(LIST, # != nil)"}
 		}
 		list, err := toList(params[0])
 		if err != nil {
@@ -159,7 +159,7 @@ func joinOption() expr.Option {
 		texts := make([]string, len(list))
 		for i, item := range list {
 			if texts[i], ok = value.Text(item); !ok {
-				return nil, &Error{Line: 1, Column: 1, Advice: model.Advice{Message: "join cannot join " + value.Describe(item), Suggestion: "select a part of each item: join(map(LIST, .name), \" \")"}}
+				return nil, &Error{Line: 1, Column: 1, Message: "join cannot join " + value.Describe(item), Suggestion: "select a part of each item: join(map(LIST, .name), \" \")"}
 			}
 		}
 		return strings.Join(texts, separator), nil

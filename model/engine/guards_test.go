@@ -39,7 +39,7 @@ func (*loggedSpec) About() model.About { return model.About{} }
 
 func (s *loggedSpec) Check(context.Context, model.Ask) (model.Decision, error) {
 	s.log.calls = append(s.log.calls, "check")
-	return model.Decision{Act: !s.isDone, Reason: "compared", Details: model.Details{Diff: "+line\n"}}, nil
+	return model.Decision{Act: !s.isDone, Reason: "compared", Diff: "+line\n"}, nil
 }
 
 func (*loggedSpec) Run(context.Context, model.Stage) (model.Effect, error) {
@@ -63,14 +63,14 @@ func (l *guardLog) guard(text string, onRefresh model.OnRefresh) model.GuardChec
 }
 
 func (l *guardLog) declare(c *guardCase) *model.Resource {
-	r := &model.Resource{Ref: model.Ref{Type: "t", Name: "r"}, Policy: model.Policy{Tries: 1, OnRefresh: c.onRefresh}}
+	r := &model.Resource{Type: "t", Name: "r", Tries: 1, OnRefresh: c.onRefresh}
 	r.Guards, r.Spec = &model.GuardSet{}, &loggedSpec{l, c.isDone}
 	if c.lacksFact {
 		r.Spec = &model.Waiting{Err: errors.New("no fact")}
 	}
 	if c.isService {
 		r.Objects.Claims = []model.Claim{
-			{Object: model.Object{Kind: model.ObjectUnit, Name: "r"}, Relation: model.ClaimOwns},
+			{Kind: model.ObjectUnit, Name: "r", Relation: model.ClaimOwns},
 		}
 	}
 	if c.own != "" {
@@ -117,7 +117,7 @@ func checkGuardCases(t *testing.T, cases []guardCase) {
 }
 
 func TestGuardsRunBeforeCheck(t *testing.T) {
-	skip := model.Ask{CheckMode: model.CheckMode{SkipGuards: true}}
+	skip := model.Ask{SkipGuards: true}
 	checkGuardCases(t, []guardCase{
 		{name: "an own guard passes", own: "o:0", calls: "o check", want: "acts o"},
 		{name: "an own guard skips", own: "o:1", calls: "o", want: "rests o"},
@@ -209,7 +209,7 @@ func TestAPlanLooksBehindTheOuterGuards(t *testing.T) {
 			log := &guardLog{}
 			r := log.declare(&c)
 			r.Upstream = []model.Edge{{On: 0}}
-			first := model.Resource{Ref: model.Ref{Type: "t", Name: "first"}, Policy: model.Policy{Tries: 1}}
+			first := model.Resource{Type: "t", Name: "first", Tries: 1}
 			first.Spec = &loggedSpec{log: &guardLog{}}
 			plan := &model.Plan{Memory: model.Replay(nil)}
 			plan.Manifest = &model.Manifest{Resources: []model.Resource{first, *r}, Order: []int{0, 1}}

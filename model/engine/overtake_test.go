@@ -45,7 +45,7 @@ func (n *needy) Check(_ context.Context, ask model.Ask) (model.Decision, error) 
 		}
 	case "creates": // its path appears with its first try
 		isMissing := !slices.Contains(n.trail.tries, "creates!")
-		return model.Decision{Act: isMissing || ask.Last.Unfinished != "", Basis: model.Basis{Missing: isMissing}}, nil
+		return model.Decision{Act: isMissing || ask.Last.Unfinished != "", Missing: isMissing}, nil
 	case "guarded": // its guard says no after its first try
 		if slices.Contains(n.trail.tries, "guarded!") {
 			return model.Decision{Causes: []model.Cause{{Kind: model.CauseGuard, Property: "unless"}}}, nil
@@ -80,8 +80,8 @@ func parseNeedy(words string, t *trail) *model.Manifest {
 		word, publisher, _ := strings.Cut(word, "<")
 		name, needs, _ := strings.Cut(word, "?")
 		r := model.Resource{
-			Ref: model.Ref{Type: "t", Name: name}, Spec: &needy{t, name, needs},
-			Policy: model.Policy{Tries: 1, IgnoreFailure: name == "ignored"},
+			Type: "t", Name: name, Spec: &needy{t, name, needs},
+			Tries: 1, IgnoreFailure: name == "ignored",
 		}
 		switch name {
 		case "package", "installed":

@@ -54,8 +54,8 @@ func TestPeersFollowEachOtherWithoutEdges(t *testing.T) {
 		for i, word := range strings.Fields(row.resources) {
 			name, on, _ := strings.Cut(word, "<")
 			r := model.Resource{
-				Ref: model.Ref{Type: "t", Name: name}, Spec: &joiner{joins: name != "n", fails: name == "x"},
-				Policy: model.Policy{Tries: 1},
+				Type: "t", Name: name, Spec: &joiner{joins: name != "n", fails: name == "x"},
+				Tries: 1,
 			}
 			if on != "" {
 				r.Upstream = []model.Edge{{On: index[on]}}

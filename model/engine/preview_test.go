@@ -74,7 +74,7 @@ func TestAssumedRefreshPassesOnlyThroughResourcesWithoutOwnWork(t *testing.T) {
 	t.Parallel()
 	refreshed := model.Decision{Act: true, Causes: []model.Cause{{Kind: model.CauseRefresh}}}
 	differs := model.Decision{Act: true, Causes: []model.Cause{{Kind: model.CauseGuard}}}
-	missing := model.Decision{Act: true, Basis: model.Basis{Missing: true}}
+	missing := model.Decision{Act: true, Missing: true}
 	for _, row := range []struct {
 		name      string
 		exec      *model.Exec

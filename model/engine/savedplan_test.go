@@ -29,7 +29,7 @@ func applySavedPlan(t *testing.T, planned, now []scripted) *scriptedWalk {
 func decidesSteps(steps ...string) model.Decision {
 	return model.Decision{
 		Act: true, Reason: "differs", Shared: &model.SharedWork{Steps: steps},
-		Details: model.Details{Diff: strings.Join(steps, "\n")},
+		Diff: strings.Join(steps, "\n"),
 	}
 }
 
@@ -38,7 +38,7 @@ func TestSavedPlanAllowsOnlyTheChangeThatItShowed(t *testing.T) {
 	type decision = model.Decision
 	diff := func(text string) decision {
 		return decision{
-			Act: true, Reason: "differs", Details: model.Details{Diff: text},
+			Act: true, Reason: "differs", Diff: text,
 		}
 	}
 	unchanged := decision{Reason: "as declared"}
@@ -53,36 +53,36 @@ func TestSavedPlanAllowsOnlyTheChangeThatItShowed(t *testing.T) {
 		{"a diff that the plan lacked is refused", diff(""), diff("+b"), model.NotReached, otherChange + "differs"},
 		{
 			"a change that the diff omits is compared too",
-			decision{Act: true, Details: model.Details{Binds: "1.0"}},
-			decision{Act: true, Reason: "differs", Details: model.Details{Binds: "2.0"}},
+			decision{Act: true, Binds: "1.0"},
+			decision{Act: true, Reason: "differs", Binds: "2.0"},
 			model.NotReached, otherChange + "differs",
 		},
 		{"details that only the report shows are not compared", diff("+a"), decision{
-			Act: true, Details: model.Details{Diff: "+a", ShownDiff: "+a (3 MB)"},
+			Act: true, Diff: "+a", ShownDiff: "+a (3 MB)",
 		}, model.Changed, ""},
-		{"the same inputs are accepted", decision{Act: true, Details: model.Details{InputSum: "1"}}, decision{
-			Act: true, Details: model.Details{InputSum: "1"},
+		{"the same inputs are accepted", decision{Act: true, InputSum: "1"}, decision{
+			Act: true, InputSum: "1",
 		}, model.Changed, ""},
 		{
 			"changed inputs are refused",
-			decision{Act: true, Details: model.Details{InputSum: "1"}},
-			decision{Act: true, Reason: "input a changed", Details: model.Details{InputSum: "2"}},
+			decision{Act: true, InputSum: "1"},
+			decision{Act: true, Reason: "input a changed", InputSum: "2"},
 			model.NotReached, "its inputs changed since the plan was made: input a changed",
 		},
 		{"inputs that the plan could not read are accepted", decidesToAct, decision{
-			Act: true, Details: model.Details{InputSum: "2"},
+			Act: true, InputSum: "2",
 		}, model.Changed, ""},
 		{"an unchanged resource stays unchanged", unchanged, unchanged, model.Stable, ""},
 		{"new drift is refused", unchanged, diff("+a"), model.NotReached, "the plan said it is unchanged, now it would run: differs"},
 		{"new optional work is left to the next run", unchanged, decision{
-			Act: true, Details: model.Details{Optional: true},
+			Act: true, Optional: true,
 		}, model.Stable, ""},
 		{"work that someone else did is refused", diff("+a"), unchanged, model.NotReached, "the plan said it would run, now it is unchanged: as declared"},
 		{"may run allows any diff", decision{
-			Act: true, Prediction: model.Prediction{MayChange: true},
+			Act: true, MayChange: true,
 		}, diff("+b"), model.Changed, ""},
 		{"may run allows an unchanged resource", decision{
-			Act: true, Prediction: model.Prediction{MayChange: true},
+			Act: true, MayChange: true,
 		}, unchanged, model.Stable, ""},
 		{"fewer steps than planned are accepted", decidesSteps("nginx", "libc"), decidesSteps("nginx"), model.Changed, ""},
 		{"a new step is refused by its name", decidesSteps("nginx"), decidesSteps("nginx", "perl"), model.NotReached, otherChange + "perl"},
@@ -92,7 +92,7 @@ func TestSavedPlanAllowsOnlyTheChangeThatItShowed(t *testing.T) {
 			diff("+a"),
 			decision{
 				Act: true, Reason: "differs", Shared: &model.SharedWork{Steps: []string{"b"}, AlwaysKnown: true},
-				Details: model.Details{Diff: "+b"},
+				Diff: "+b",
 			},
 			model.NotReached, otherChange + "differs",
 		},

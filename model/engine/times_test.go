@@ -34,7 +34,7 @@ func TestTimeOfACheckIsReported(t *testing.T) {
 		actingMS int64
 	}{"unchanged": {engine.Apply, false, 0}, "changed": {engine.Apply, true, 500}, "planned": {engine.Preview, true, 0}} {
 		spec := &slowSpec{isDue: c.isDue}
-		m := &model.Manifest{Resources: []model.Resource{{Ref: model.Ref{Type: "exec", Name: "a"}, Spec: spec}}}
+		m := &model.Manifest{Resources: []model.Resource{{Type: "exec", Name: "a", Spec: spec}}}
 		opts := engine.Options{Act: c.act, Journal: engine.NoJournal{}, Now: func() time.Time { return spec.now }}
 		results, err := engine.Run(t.Context(), &model.Plan{Manifest: m}, opts)
 		if err != nil {

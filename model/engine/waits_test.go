@@ -178,8 +178,8 @@ func TestPlanNotesAMissingProgram(t *testing.T) {
 	} {
 		t.Run(row.name, func(t *testing.T) {
 			lacks := model.Decision{
-				Act:        true,
-				Prediction: model.Prediction{Lacks: []model.Object{{Kind: model.ObjectProgram, Name: "rsync"}}},
+				Act:   true,
+				Lacks: []model.Object{{Kind: model.ObjectProgram, Name: "rsync"}},
 			}
 			b := planScripted(t, row.earlier, scripted{name: "b", require: row.require, decision: lacks}).result("b")
 			if got := strings.Join(b.Notes(), "; "); got != row.want {

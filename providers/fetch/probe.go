@@ -6,6 +6,7 @@ import (
 	"crypto/x509"
 	"fmt"
 	"io"
+	"maps"
 	"net/http"
 	"net/url"
 	"slices"
@@ -136,9 +137,7 @@ func (v *visit) setHeader(request *http.Request) {
 		password, _ := user.Password()
 		request.SetBasicAuth(user.Username(), password)
 	}
-	for name, values := range v.probe.Header {
-		request.Header[name] = values
-	}
+	maps.Copy(request.Header, v.probe.Header)
 	request.Host = request.Header.Get("Host")
 }
 

@@ -61,9 +61,10 @@ func TestResultsAreSharedUntilSomethingMayHaveChanged(t *testing.T) {
 func TestExcludedDirectoriesAreNotRead(t *testing.T) {
 	dir := t.TempDir()
 	write(t, dir, "src/a", "src/a.md", "src/node_modules/b/c", "tmp/d", "dist/e")
-	w := walker{dirs: map[string][]fs.DirEntry{}, Query: Query{
-		Dir: dir, Patterns: []string{"**"}, Outputs: fileset.Set{Include: []fileset.Pattern{fileset.Parse(dir, "dist")}},
-	}}
+	w := walker{
+		dirs: map[string][]fs.DirEntry{},
+		Dir:  dir, Patterns: []string{"**"}, Outputs: fileset.Set{Include: []fileset.Pattern{fileset.Parse(dir, "dist")}},
+	}
 	for _, text := range []string{"**/*.md", "**/node_modules/**", "tmp"} {
 		w.Exclude = append(w.Exclude, fileset.Parse(dir, text))
 	}

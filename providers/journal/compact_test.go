@@ -90,7 +90,7 @@ func TestKeptRunsAreCountedAsInTheHistory(t *testing.T) {
 		for i := range converged {
 			converged[i].Run += "c"
 		}
-		j := Journal{Snapshot: Snapshot{records: append(converged, listCalls(row.others, row.keep)...)}}
+		j := Journal{records: append(converged, listCalls(row.others, row.keep)...)}
 		if got, want := j.countKeptRuns(), len(j.Runs()); got != want {
 			t.Errorf("%+v: counted %d runs, want %d", row, got, want)
 		}

@@ -10,7 +10,7 @@ import (
 func TestALongPauseDisplacesNoRefusal(t *testing.T) {
 	s := Store{Dir: t.TempDir() + "/state", Identity: "web"}
 	for n, code := 0, 65; n < keptRefusals+3; n, code = n+1, 75 {
-		if err := s.SaveRefused(model.RefusedRun{RunRecord: model.RunRecord{Run: strconv.Itoa(n), ExitCode: &code}}); err != nil {
+		if err := s.SaveRefused(model.RefusedRun{Run: strconv.Itoa(n), ExitCode: &code}); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -22,7 +22,7 @@ func TestALongPauseDisplacesNoRefusal(t *testing.T) {
 func TestCompactionKeepsTheLastWholeApply(t *testing.T) {
 	records := []model.Record{
 		{Kind: model.RecordDone, Run: "whole", Exit: new(1)},
-		{Kind: model.RecordDone, Run: "part", Exit: new(1), Keep: 1, RunOrigin: model.RunOrigin{IsPartial: true}},
+		{Kind: model.RecordDone, Run: "part", Exit: new(1), Keep: 1, IsPartial: true},
 	}
 	if last := model.LastWhole(model.Compact(records, ""), ""); last == nil || last.Run != "whole" {
 		t.Errorf("got %+v", last)

@@ -80,7 +80,7 @@ func (f unitFiles) listNeeded(unit, loaded string) (list []model.Object) {
 			list = append(list, model.Object{Kind: kind, Name: newSpecifiers(unit).Replace(names[len(names)-1])})
 		}
 	}
-	for _, name := range strings.Fields(strings.Join(settings["SupplementaryGroups"], " ")) {
+	for name := range strings.FieldsSeq(strings.Join(settings["SupplementaryGroups"], " ")) {
 		list = append(list, model.GroupObject(name))
 	}
 	if !isKnown { // a generated unit, or a specifier that only systemd can expand

@@ -35,7 +35,7 @@ func (l leftover) Check(context.Context, model.Ask) (model.Decision, error) {
 	if err != nil || found.Kind == disk.Missing {
 		return model.Decision{}, err
 	}
-	return model.Decision{Prospects: model.Prospects{Keep: "an archive is never removed"}}, nil
+	return model.Decision{Keep: "an archive is never removed"}, nil
 }
 
 func (leftover) Run(context.Context, model.Stage) (model.Effect, error) {

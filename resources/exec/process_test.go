@@ -52,8 +52,8 @@ func TestCheckOfACommandWhoseUserThePlanCreates(t *testing.T) {
 			w := newWorkdir(t)
 			spec := w.load(oneExec(row.properties)).Manifest.Resources[0].Spec
 			d, err := spec.Check(t.Context(), model.Ask{
-				CheckMode: model.CheckMode{Preview: true},
-				Planned:   model.PlannedChanges{Early: true, State: planned.PlannedState()},
+				Preview: true,
+				Planned: model.PlannedChanges{Early: true, State: planned.PlannedState()},
 			})
 			message := ""
 			if err != nil {

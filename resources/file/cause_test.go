@@ -69,7 +69,7 @@ func TestOnlyCCMRemovesAnEmptyDirectoryWithoutForce(t *testing.T) {
 
 func TestCreatedParentsAreRecordedForPruningAndRollback(t *testing.T) {
 	p := newPlayground(t, "a/").withKey()
-	ask := model.Ask{CheckMode: model.CheckMode{RemembersState: true}, NeedsReversal: true}
+	ask := model.Ask{RemembersState: true, NeedsReversal: true}
 	d, err := p.check(declareFiles("a/b/f: content: a, parents: true"), ask)
 	if err != nil {
 		t.Fatal(err)

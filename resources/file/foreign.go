@@ -68,7 +68,7 @@ func (s *foreignFiles) addDirectory(dir string) error {
 		if err != nil {
 			return err
 		}
-		if hasData(have) && s.isExempt(&comparison{desired: desired{path: path}, have: have, remove: true}) {
+		if hasData(have) && s.isExempt(&comparison{path: path, have: have, remove: true}) {
 			continue
 		}
 		paths, hasForeign = append(paths, path), hasForeign || hasData(have)

@@ -42,7 +42,7 @@ func TestPlanComparesWithThePlannedStateOfAnEarlierResource(t *testing.T) {
 			planned.Add("first", true, []model.Outcome{row.planned})
 			ahead := planned.PlannedState()
 			d, err := p.check(declareFiles(row.declaration), model.Ask{
-				CheckMode: model.CheckMode{Preview: true}, Planned: model.PlannedChanges{State: ahead},
+				Preview: true, Planned: model.PlannedChanges{State: ahead},
 			})
 			if err != nil {
 				t.Fatal(err)
@@ -90,7 +90,7 @@ func TestPlannedStateThatLaterResourcesGet(t *testing.T) {
 	} {
 		t.Run(row.name, func(t *testing.T) {
 			p := newPlayground(t, row.entries)
-			d, err := p.check(declareFiles(row.declaration), model.Ask{CheckMode: model.CheckMode{Preview: true}})
+			d, err := p.check(declareFiles(row.declaration), model.Ask{Preview: true})
 			if err != nil || len(d.Leaves) != 1 {
 				t.Fatalf("leaves %+v, error %v", d.Leaves, err)
 			}

@@ -139,7 +139,7 @@ func TestRootRefusesToFollowTheSymlinkOfAnotherUser(t *testing.T) {
 				}
 			}
 			if _, err := p.check(declareFiles(row.declaration), model.Ask{
-				Lookups: model.Lookups{Owner: p.ownedBy(nil)},
+				Owner: p.ownedBy(nil),
 			}); (err != nil) != row.isRefused {
 				t.Errorf("error %v, want a refusal: %v", err, row.isRefused)
 			}

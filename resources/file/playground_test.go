@@ -106,9 +106,11 @@ func (p *playground) list(dir string) string {
 
 // read loads a manifest, in which DIR stands for the directory. A file that is encrypted has the clear text "clear".
 func (p *playground) read(yaml string) manifests.Result {
-	source := manifests.Source{Path: "m.yaml", Dir: p.dir, Bytes: []byte(strings.ReplaceAll(yaml, "DIR", p.dir))}
-	source.Include = os.ReadFile
-	source.Decrypt = func(string, []byte) ([]byte, error) { return []byte("clear"), nil }
+	source := manifests.Source{
+		Path: "m.yaml", Dir: p.dir, Bytes: []byte(strings.ReplaceAll(yaml, "DIR", p.dir)),
+		Include: os.ReadFile,
+		Decrypt: func(string, []byte) ([]byte, error) { return []byte("clear"), nil },
+	}
 	if p.types != nil {
 		return manifests.Read(source, p.types)
 	}

@@ -306,8 +306,9 @@ func (s *search) describe() model.Decision {
 	d := model.Decision{
 		Act: true, Action: model.ActionChange, Reason: "not declared: " + model.ListPaths(s.names),
 		Messages: model.NewMessages(s.warnings, nil),
+
+		Diff: fmt.Sprintf("--- %s/\n+++ %s/\n-%s\n", s.path, s.path, strings.Join(s.names, "\n-")),
 	}
-	d.Diff = fmt.Sprintf("--- %s/\n+++ %s/\n-%s\n", s.path, s.path, strings.Join(s.names, "\n-"))
 	for _, path := range s.entries {
 		d.Causes = append(d.Causes, model.Cause{Kind: model.CauseUnwanted, Object: model.PathObject(path)})
 		d.Leaves = append(d.Leaves, model.Outcome{Object: model.PathObject(path), Absent: true})

@@ -73,7 +73,7 @@ func TestWhichEntriesAPurgeRemoves(t *testing.T) {
 		t.Run(row.name, func(t *testing.T) {
 			p := newPlayground(t, row.entries)
 			_, d, err := p.checkPurge(declareFiles(row.declaration), model.Ask{
-				Lookups: model.Lookups{Owner: p.ownedBy(row.owners)},
+				Owner: p.ownedBy(row.owners),
 			}, nil)
 			p.expect(p.describe(d, err), row.want)
 		})
@@ -84,7 +84,7 @@ func TestPurgeLeavesTheStateDirectory(t *testing.T) {
 	p := newPlayground(t, "d/var/state/ d/a")
 	p.world.StateDir = p.path("d/var/state")
 	_, d, err := p.checkPurge(declareFiles(purgedDirectory+", force: true"), model.Ask{
-		Lookups: model.Lookups{Owner: p.ownedBy(nil)},
+		Owner: p.ownedBy(nil),
 	}, nil)
 	p.expect(p.describe(d, err), "not declared: a")
 }
@@ -97,7 +97,7 @@ func TestPurgeRefusesADangerousDirectoryBehindASymlink(t *testing.T) {
 		"up/" + filepath.Base(p.dir): "the manifest is in it",
 	} {
 		_, err := p.check(declareFiles(path+": ensure: directory, purge: true"), model.Ask{
-			Lookups: model.Lookups{Owner: p.ownedBy(nil)},
+			Owner: p.ownedBy(nil),
 		})
 		p.expect(p.describe(model.Decision{}, err), "error: refusing to purge DIR/"+path+": "+want)
 	}
@@ -111,7 +111,7 @@ func TestPurgeFailsIfTheOwnersOfEntriesAreUnknown(t *testing.T) {
 func TestPurgeKeepsFilesWrittenAfterTheDirectoryWasChecked(t *testing.T) {
 	p := newPlayground(t, "d/rewritten d/stale")
 	_, d, err := p.checkPurge(declareFiles(purgedDirectory), model.Ask{
-		Lookups: model.Lookups{Owner: p.ownedBy(nil)},
+		Owner: p.ownedBy(nil),
 	}, func() {
 		p.add("d/new")
 		if err := os.Chtimes(p.path("d/rewritten"), time.Time{}, time.Now().Add(time.Hour)); err != nil {
@@ -125,7 +125,7 @@ func TestPurgeMovesEntriesToTheBackupAndListsThemForTheUndo(t *testing.T) {
 	p := newPlayground(t, "d/a=private@0600 d/kept d/l->../out d/vanishes out")
 	ask := model.Ask{
 		NeedsReversal: true,
-		Lookups:       model.Lookups{Owner: p.ownedBy(map[string]string{"d/kept": "file#kept"})},
+		Owner:         p.ownedBy(map[string]string{"d/kept": "file#kept"}),
 	}
 	purge, d, err := p.checkPurge(declareFiles(purgedDirectory), ask, nil)
 	if err = errors.Join(err, os.Remove(p.path("d/vanishes"))); err != nil {
@@ -158,7 +158,7 @@ func TestPurgeThatCannotProceedRemovesNothing(t *testing.T) {
 				p.world.StateDir = ""
 			}
 			purge, d, err := p.checkPurge(declareFiles(purgedDirectory), model.Ask{
-				Lookups: model.Lookups{Owner: p.ownedBy(nil)},
+				Owner: p.ownedBy(nil),
 			}, nil)
 			if err != nil || (len(d.Obstacles) > 0) != row.lacksState {
 				t.Fatalf("obstacles %v, error %v", d.Obstacles, err)
@@ -181,7 +181,7 @@ func TestPurgeOfAnUnreadableDirectoryIsUncertainInAPlanAndFails(t *testing.T) {
 	p := newPlayground(t, "d/@0300")
 	spec := p.load(declareFiles(purgedDirectory)).Resources[0].Spec
 	if d, err := spec.Check(t.Context(), model.Ask{
-		Lookups: model.Lookups{Owner: p.ownedBy(nil)},
+		Owner: p.ownedBy(nil),
 	}); err != nil || len(d.Unread) == 0 {
 		t.Errorf("decision %+v, error %v", d, err)
 	}

@@ -64,7 +64,7 @@ func TestEntriesThatARecursiveAttributeChanges(t *testing.T) {
 		t.Run(row.name, func(t *testing.T) {
 			p := newPlayground(t, row.entries)
 			p.expect(p.describeBelow(p.check(declareFiles(row.declarations...), model.Ask{
-				Lookups: model.Lookups{Owner: p.ownedBy(row.owners)},
+				Owner: p.ownedBy(row.owners),
 			})), row.want)
 		})
 	}

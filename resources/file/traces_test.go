@@ -50,7 +50,7 @@ func TestOwnershipRecordsOfAFile(t *testing.T) {
 		{"not an unchanged entry of a copy", "copy: source: src, recurse: true", "DIR/copy seen with proof"},
 		{"an unchanged copy with own: true", "copy: source: src, recurse: true, own: true", "DIR/copy seen with proof, DIR/copy/a seen copy with proof"},
 	} {
-		d, err := p.check(declareFiles(row.declaration), model.Ask{CheckMode: model.CheckMode{RemembersState: true}})
+		d, err := p.check(declareFiles(row.declaration), model.Ask{RemembersState: true})
 		if got := strings.ReplaceAll(describeTraces(d.Traces), p.dir, "DIR"); err != nil || got != row.want {
 			t.Errorf("%s: got %q, %v; want %q", row.name, got, err, row.want)
 		}
@@ -59,8 +59,8 @@ func TestOwnershipRecordsOfAFile(t *testing.T) {
 
 func TestFileThatIsCreatedOnceKeepsTheProofOfItsFirstContent(t *testing.T) {
 	ask := model.Ask{
-		CheckMode: model.CheckMode{RemembersState: true},
-		Lookups:   model.Lookups{Proof: func(model.Object) string { return "first" }},
+		RemembersState: true,
+		Proof:          func(model.Object) string { return "first" },
 	}
 	d, err := newPlayground(t, "f").check(declareFiles("f: content: later, replace: false, own: true"), ask)
 	if err != nil || len(d.Traces) != 1 || d.Traces[0].Proof != "first" {

@@ -127,7 +127,7 @@ func TestDiffOfACopyHidesASensitiveEntry(t *testing.T) {
 func TestDiffHidesASecretThatAFileHeldBefore(t *testing.T) {
 	p := newPlayground(t, "f=hunter2")
 	found, err := p.check(declareFiles("f: content: hunter2"), model.Ask{
-		CheckMode: model.CheckMode{RemembersState: true},
+		RemembersState: true,
 	})
 	if err != nil || found.Act {
 		t.Fatalf("%+v, %v", found, err)
@@ -145,7 +145,7 @@ func TestBackupFailsWithoutAStateDirectory(t *testing.T) {
 	p.world.StateDir = ""
 	yaml := declareFiles("f: content: new, backup: true")
 	if d, err := p.check(yaml, model.Ask{
-		CheckMode: model.CheckMode{Preview: true},
+		Preview: true,
 	}); err != nil || len(d.Obstacles) != 1 {
 		t.Errorf("obstacles %v, error %v", d.Obstacles, err)
 	}

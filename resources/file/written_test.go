@@ -16,7 +16,7 @@ func (p *playground) applyTree(last string) (next string, hasBackup bool) {
 	p.t.Helper()
 	spec := p.load("resources:\n" + declareFiles(copiedTree)).Resources[0].Spec
 	if _, err := spec.Check(p.t.Context(), model.Ask{
-		Last: model.LastRun{State: last}, CheckMode: model.CheckMode{RemembersState: true},
+		Last: model.LastRun{State: last}, RemembersState: true,
 	}); err != nil {
 		p.t.Fatal(err)
 	}

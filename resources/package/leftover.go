@@ -51,10 +51,10 @@ func (l leftover) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 	}
 	if along, ok := errors.AsType[*removalError](err); ok {
 		return model.Decision{
-			Prospects: model.Prospects{Keep: "its removal would also remove " + model.ListPaths(along.names)},
+			Keep: "its removal would also remove " + model.ListPaths(along.names),
 		}, nil
 	}
-	return model.Decision{Prospects: model.Prospects{Keep: err.Error()}}, nil
+	return model.Decision{Keep: err.Error()}, nil
 }
 
 // checkPresence checks only whether the package is still installed.
@@ -115,7 +115,7 @@ func (l leftover) foreseeDependents(ctx context.Context, m Manager, d *model.Dec
 	switch {
 	case len(names) == 0 || m.CanInstall != nil && !slices.Contains(names, "") && m.CanInstall(ctx, names, l.targetNames()):
 	case m.CanInstall != nil && !slices.Contains(names, "") && m.CanInstall(ctx, names, nil):
-		*d = model.Decision{Prospects: model.Prospects{Keep: "a declared package depends on it"}}
+		*d = model.Decision{Keep: "a declared package depends on it"}
 	default:
 		d.MayChange = true
 	}

@@ -228,7 +228,7 @@ func (s reinstall) Check(ctx context.Context, ask model.Ask) (model.Decision, er
 	d, err := s.resource.Check(ctx, ask)
 	if along, ok := errors.AsType[*removalError](err); ok {
 		return model.Decision{
-			Prospects: model.Prospects{Keep: "installing it again would remove " + model.ListPaths(along.names)},
+			Keep: "installing it again would remove " + model.ListPaths(along.names),
 		}, nil
 	}
 	d.Traces = nil
@@ -267,13 +267,13 @@ func (s marking) Check(ctx context.Context, _ model.Ask) (model.Decision, error)
 		return model.Decision{Reason: "its " + s.subject.Part + " is as before"}, err
 	case s.subject.Part == partVersion:
 		return model.Decision{
-			Prospects: model.Prospects{Keep: fmt.Sprintf("it went from %s to %s with another package", s.former, now)},
+			Keep: fmt.Sprintf("it went from %s to %s with another package", s.former, now),
 		}, nil
 	}
 	cause := model.Cause{Kind: model.CauseDiffers, Object: s.subject.Object, Property: s.subject.Part, From: now, To: s.former}
 	return model.Decision{
 		Act: true, Action: model.ActionChange, Causes: []model.Cause{cause},
-		Details: model.Details{Quiet: true},
+		Quiet: true,
 	}, nil
 }
 
@@ -283,7 +283,7 @@ func (s marking) Run(ctx context.Context, stage model.Stage) (model.Effect, erro
 		return model.Effect{}, errNotRoot
 	}
 	m, names := s.machine.databases[s.provider].manager, s.targetNames()
-	a := &attempt{waiter: waiter{findHolder: m.LockHolder, isLocked: m.IsLocked, stage: stage, limit: s.lockTimeout}}
+	a := &attempt{findHolder: m.LockHolder, isLocked: m.IsLocked, stage: stage, limit: s.lockTimeout}
 	exit, err := a.do(ctx, func() (model.Exit, error) {
 		switch s.former {
 		case "auto":

@@ -66,10 +66,11 @@ func noteUntrustedInventory(b *model.Body) model.Problems {
 	if !slices.Contains(b.Unknown, "inventory") || slices.Contains(b.NeedFacts, "inventory") {
 		return nil
 	}
-	return model.Problems{{Pos: b.Pos, ID: b.Ref.String(), Property: "inventory", Note: true, Advice: model.Advice{
+	return model.Problems{{
+		Pos: b.Pos, ID: b.Ref.String(), Property: "inventory", Note: true,
 		Message:    "each host can choose the whole inventory, because it depends on the host's ${env.…}, on a hierarchy or on a secret behind a passphrase",
 		Suggestion: "use a variable that your machine can evaluate; if the helper grants nothing by the inventory, add a fact such as ${host.fqdn}",
-	}}}
+	}}
 }
 
 // noteControllerFiles returns the notes about the controller's files. In a plan, it also reports a missing helper, script,
@@ -149,11 +150,12 @@ func listUntrusted(b *model.Body) (problems model.Problems) {
 	}
 	for _, property := range trusted {
 		if slices.Contains(b.Unknown, property) {
-			problems = append(problems, model.Problem{Pos: b.Pos, ID: id, Property: property, Advice: model.Advice{
+			problems = append(problems, model.Problem{
+				Pos: b.Pos, ID: id, Property: property,
 				Message: "with helper_on: controller your machine must evaluate this, but it depends on a host's facts or environment, " +
 					"on a hierarchy that reads them, or on a locked secret",
 				Suggestion: "use inventory.name, inventory.groups or a variable from the file of hosts; write a path without ${env.…}, which is the host's",
-			}})
+			})
 		}
 	}
 	return problems

@@ -24,8 +24,10 @@ func (s *site) loadForHost(properties string) (d *model.Delegation, problems mod
 		return spec
 	}
 	text := "- provision: [a: {helper_on: controller, " + properties + "}]"
-	source := manifests.Source{Path: "m.yaml", Dir: s.dir, Bytes: []byte(text)}
-	source.Foreign = true
+	source := manifests.Source{
+		Path: "m.yaml", Dir: s.dir, Bytes: []byte(text),
+		Foreign: true,
+	}
 	problems = manifests.Read(source, types).Problems
 	return d, problems
 }

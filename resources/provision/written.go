@@ -118,7 +118,7 @@ func (s *server) store(t target) error {
 			return err
 		}
 	}
-	_, _, err := s.write(&change{target: target{path: filepath.Dir(t.path), mode: 0o700, dir: true}})
+	_, _, err := s.write(&change{path: filepath.Dir(t.path), mode: 0o700, dir: true})
 	if err == nil {
 		_, _, err = s.write(&change{target: t, replace: true})
 	}

@@ -91,7 +91,7 @@ func (l leftover) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 		}
 		if known, err := l.machine.query.look(ctx, m, &other.declaration, ask.Moment()); err == nil && known.ID == u.ID {
 			return model.Decision{
-				Prospects: model.Prospects{Keep: other.ref.String() + " declares it as " + other.unit},
+				Keep: other.ref.String() + " declares it as " + other.unit,
 			}, nil
 		}
 	}
@@ -207,7 +207,7 @@ func (m *machine) resume(ctx context.Context, s model.Suspension, force bool) (s
 
 // lookAtDeparting returns a run for an undeclared unit, and reports whether the unit is running.
 func (m *machine) lookAtDeparting(ctx context.Context, unit string) (r *run, runs bool, err error) {
-	s := &service{machine: m, declaration: declaration{unit: unit, ensure: "stopped", isLeftover: true}}
+	s := &service{machine: m, unit: unit, ensure: "stopped", isLeftover: true}
 	manager, d, err := s.manager()
 	if err != nil {
 		return nil, false, err

@@ -44,7 +44,7 @@ func Ask(ctx context.Context, opts Options, questions []model.Question) map[stri
 	for _, q := range questions {
 		var f form
 		unread := json.Unmarshal(q.Form, &f)
-		s := &service{machine: m, declaration: declaration{unit: q.Unit, ensure: f.Ensure, provider: f.Provider}}
+		s := &service{machine: m, unit: q.Unit, ensure: f.Ensure, provider: f.Provider}
 		chosen, _, err := s.manager()
 		switch err = cmp.Or(unread, err); {
 		case f.Ensure == "any" && !f.IsEnabled && !isSSHD(q.Unit):

@@ -94,10 +94,8 @@ func (opts Options) read(subject model.UndoTarget) (s *service, d detail, err er
 	}
 	return &service{
 		machine: &machine{Options: opts, query: query{began: time.Now()}},
-		declaration: declaration{
-			unit: subject.Name, ensure: "any", provider: d.Provider, refresh: d.Refresh, onRefresh: d.OnRefresh,
-			steady: d.Steady, timeout: d.Timeout, isLeftover: true,
-		},
+		unit:    subject.Name, ensure: "any", provider: d.Provider, refresh: d.Refresh, onRefresh: d.OnRefresh,
+		steady: d.Steady, timeout: d.Timeout, isLeftover: true,
 	}, d, err
 }
 

@@ -71,10 +71,11 @@ func NoteSubmodules(ctx context.Context, manifest string, read []string) (notes 
 		if own.Commit == s.recorded || !own.lacks(ctx, s.recorded) {
 			continue
 		}
-		notes = append(notes, model.Problem{Pos: model.Pos{File: manifest}, Note: true, IsAlert: s.mayDiffer(ctx, read), Advice: model.Advice{
+		notes = append(notes, model.Problem{
+			File: manifest, Note: true, IsAlert: s.mayDiffer(ctx, read),
 			Message:    fmt.Sprintf("the submodule %s is at %.7s and lacks the commit %.7s that the project records, so an apply may revert newer work", s.name, own.Commit, s.recorded),
 			Suggestion: "run git submodule update",
-		}})
+		})
 	}
 	return notes
 }

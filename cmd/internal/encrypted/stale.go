@@ -116,10 +116,11 @@ func NoteStale(paths []string) (notes []model.Problem) {
 			continue
 		}
 		if data, err := bounded.ReadFile(file, bounded.Data); err == nil && to.IsStale(data) {
-			notes = append(notes, model.Problem{Pos: model.Pos{File: file}, Note: true, Advice: model.Advice{
+			notes = append(notes, model.Problem{
+				File: file, Note: true,
 				Message:    "it is encrypted for other keys than those in " + to.Path,
 				Suggestion: "run settle secret rekey " + shelltext.Quote(file) + ", and change the secrets that a removed key could read",
-			}})
+			})
 		}
 	}
 	return notes

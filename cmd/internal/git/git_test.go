@@ -65,7 +65,7 @@ func TestWhichRepositoryAnswers(t *testing.T) {
 	} {
 		t.Run(row.situation, func(t *testing.T) {
 			t.Chdir(filepath.Join(top, row.from))
-			for _, pair := range strings.Fields(row.environ) {
+			for pair := range strings.FieldsSeq(row.environ) {
 				name, path, _ := strings.Cut(pair, "=")
 				t.Setenv(name, strings.Replace(path, "@", top, 1))
 			}

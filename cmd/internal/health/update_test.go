@@ -127,7 +127,7 @@ func TestWhetherACheckIsAskedAsTheLastApplyAskedIt(t *testing.T) {
 
 func TestWhichFaultsExplainACheck(t *testing.T) {
 	requiring := func(kind, name string, upstream ...model.Edge) model.Resource {
-		return model.Resource{Ref: model.Ref{Type: kind, Name: name}, Edges: model.Edges{Upstream: upstream}}
+		return model.Resource{Type: kind, Name: name, Upstream: upstream}
 	}
 	resources := []model.Resource{
 		requiring("service", "db"),

@@ -66,7 +66,7 @@ type rolloutReader struct {
 
 // readRollout parses the map form of the `hosts` key. It also returns the YAML node of its `file` key, which may be nil.
 func readRollout(f *parse.File, n *yaml.Node) (Rollout, *yaml.Node) {
-	r := rolloutReader{file: f, Rollout: Rollout{Places: map[string]model.Pos{}}}
+	r := rolloutReader{file: f, Places: map[string]model.Pos{}}
 	var known []string
 	for _, p := range schema.HostsProperties {
 		known = append(known, p.Name)

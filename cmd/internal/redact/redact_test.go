@@ -33,7 +33,8 @@ func TestCollectMasks(t *testing.T) {
 		},
 		{
 			"a PEM block without an end", "::add-mask::-----BEGIN A-----\nno key\ndone\n",
-			"::add-mask::***\nno key\ndone\n", []string{"-----BEGIN A-----"},
+			"::add-mask::***\nno key\ndone\n",
+			[]string{"-----BEGIN A-----"},
 		},
 		{"after an unfinished line", "login... ::add-mask::token\n", "login... ::add-mask::***\n", []string{"token"}},
 		{"in source code", "echo \"::add-mask::$token\"\n", "echo \"::add-mask::$token\"\n", nil},
@@ -109,7 +110,7 @@ func TestListEnvironSecrets(t *testing.T) {
 
 func TestRedactReportLeavesTheOriginal(t *testing.T) {
 	const value = "the-token"
-	problems, causes := []model.Problem{{Advice: model.Advice{Message: value}}}, []model.Cause{{To: value}}
+	problems, causes := []model.Problem{{Message: value}}, []model.Cause{{To: value}}
 	resources := []model.ResourceReport{{Output: value, Guards: []model.GuardResult{{Command: value}}, Warnings: problems, Causes: causes}}
 	report := model.Report{
 		Error: value, Causes: causes, Problems: problems, Warnings: problems, Resources: resources,

@@ -56,9 +56,10 @@ func refuseUnprivileged(list *model.Access) *exit.Refusal {
 }
 
 func describeUnknown(list *model.Access) model.Problem {
-	return model.Problem{Pos: list.Pos, Property: "access", Advice: model.Advice{
+	return model.Problem{
+		Pos: list.Pos, Property: "access",
 		Message: "it uses a fact that is not known before the run", Suggestion: "write the value out; for a fact of another host, run settle gather",
-	}}
+	}
 }
 
 func refuseAccess(l *scope.Project, problems ...model.Problem) *exit.Refusal {
@@ -110,9 +111,10 @@ func (r *run) listUnknownAdmins(ctx context.Context, list *model.Access) (proble
 			continue
 		}
 		if resources.LacksUser(ctx, r.World(), name) {
-			problems = append(problems, model.Problem{Pos: list.Places[name], Property: "access.admins", Advice: model.Advice{
+			problems = append(problems, model.Problem{
+				Pos: list.Places[name], Property: "access.admins",
 				Message: fmt.Sprintf("the user %q does not exist, and no resource creates it", name), Suggestion: "correct the name, or declare the user",
-			}})
+			})
 		}
 	}
 	return problems
@@ -135,8 +137,9 @@ func (r *run) findUntestedAddressChange(list *model.Access) []model.Problem {
 	if !r.access.ReplacesAllAddresses(list) || r.l.Guest != nil || resources.HasConnection() {
 		return nil
 	}
-	return []model.Problem{{Pos: list.Places[list.From[0]], Property: "access.from", Advice: model.Advice{
+	return []model.Problem{{
+		Pos: list.Places[list.From[0]], Property: "access.from",
 		Message:    "the list keeps none of its previous addresses (" + strings.Join(r.access.List.From, ", ") + ") whole, and this run has no ssh login that confirms a new address",
 		Suggestion: "add the new address, apply, log in from there, and then drop the previous one; or apply over ssh",
-	}}}
+	}}
 }

@@ -112,8 +112,9 @@ func newCleanupNote(closer, opener string, isOff bool) model.Problem {
 	if isOff {
 		next = "it runs once its condition is true"
 	}
-	return model.Problem{ID: closer, Note: true, IsAlert: true, Advice: model.Advice{
+	return model.Problem{
+		ID: closer, Note: true, IsAlert: true,
 		Message:    "the cleanup after " + opener + " is outstanding",
 		Suggestion: fmt.Sprintf("%s; if you have cleaned up by hand, run settle forget %s", next, id),
-	}}
+	}
 }

@@ -21,10 +21,11 @@ func noteMissingDirs(m *model.Manifest, planned []model.Result) (notes []model.P
 		about := r.Spec.About()
 		switch {
 		case lacksDeclaredDir(about) && !mayCreate(about.Shown.Cwd, changed, trees):
-			notes = append(notes, model.Problem{Pos: r.Pos, ID: r.ID(), Property: "cwd", Note: true, Advice: model.Advice{
+			notes = append(notes, model.Problem{
+				Pos: r.Pos, ID: r.ID(), Property: "cwd", Note: true,
 				Message:    about.Shown.Surroundings.Cwd + " does not exist, and no earlier resource creates it",
 				Suggestion: "correct the path, or create the directory first",
-			}})
+			})
 		case !about.Independent:
 			return notes
 		}

@@ -32,11 +32,9 @@ func (r *run) warnOfOrphanedRefreshes() {
 			message = "the manifest no longer has this command, but its cleanup is outstanding"
 		}
 		l.Report.Warnings = append(l.Report.Warnings, model.Problem{
-			Pos: model.Pos{File: l.Report.Manifest}, ID: owed.ID, OnceKey: owed.Since,
-			Advice: model.Advice{
-				Message:    message,
-				Suggestion: suggestion,
-			},
+			File: l.Report.Manifest, ID: owed.ID, OnceKey: owed.Since,
+			Message:    message,
+			Suggestion: suggestion,
 		})
 	}
 }

@@ -50,10 +50,11 @@ func (r *run) recordRefusal(ctx context.Context) {
 	if isByHand && !store.Exists() { // a typo in a first manual run must not create a state
 		return
 	}
-	refused := model.RefusedRun{Error: r.EnvironSecrets.Redact(report.Error), RunRecord: model.RunRecord{
-		Run: h.Run, Started: h.Since, DurationMS: report.DurationMS, User: h.User, Admin: h.Admin,
+	refused := model.RefusedRun{
+		Error: r.EnvironSecrets.Redact(report.Error),
+		Run:   h.Run, Started: h.Since, DurationMS: report.DurationMS, User: h.User, Admin: h.Admin,
 		Mode: r.Mode.String(), ExitCode: &report.ExitCode, RunOrigin: h.RunOrigin,
-	}}
+	}
 	refused.WaitsSince = r.waitsSince
 	if len(report.Problems) > 0 {
 		refused.Problem = &report.Problems[0].Pos

@@ -47,7 +47,7 @@ func (r *run) listUnmet() []model.Problem {
 	rows := r.l.Report.Resources
 	for n := range min(len(r.results), len(rows)) {
 		for _, text := range r.results[n].Unmet {
-			found = append(found, model.Problem{Pos: rows[n].Pos, ID: rows[n].ID, Advice: model.Advice{Message: text}})
+			found = append(found, model.Problem{Pos: rows[n].Pos, ID: rows[n].ID, Message: text})
 		}
 	}
 	found = append(found, r.scope.ListUnmet()...)

@@ -36,20 +36,20 @@ func TestPlainResources(t *testing.T) {
 		resource model.Resource
 		want     bool
 	}{
-		{"a command", model.Resource{Ref: model.Ref{Type: "exec"}}, true},
-		{"a provision", model.Resource{Ref: model.Ref{Type: "provision"}}, true},
-		{"a file", model.Resource{Ref: model.Ref{Type: "file"}}, true},
+		{"a command", model.Resource{Type: "exec"}, true},
+		{"a provision", model.Resource{Type: "provision"}, true},
+		{"a file", model.Resource{Type: "file"}, true},
 		{
 			"a file from Jinja",
-			model.Resource{Ref: model.Ref{Type: "file"}, Origin: model.Origin{HasJinja: true}},
+			model.Resource{Type: "file", Origin: model.Origin{HasJinja: true}},
 			false,
 		},
 		{
 			"a command of a role",
-			model.Resource{Ref: model.Ref{Type: "exec"}, Origin: model.Origin{Instances: []string{"app#shop"}}},
+			model.Resource{Type: "exec", Origin: model.Origin{Instances: []string{"app#shop"}}},
 			false,
 		},
-		{"a user", model.Resource{Ref: model.Ref{Type: "user"}}, false},
+		{"a user", model.Resource{Type: "user"}, false},
 	} {
 		if got := isPlainResource(&c.resource); got != c.want {
 			t.Errorf("%s: got %t", c.name, got)

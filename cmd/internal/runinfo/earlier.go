@@ -27,7 +27,7 @@ func (e *Earlier) AddTo(report *model.Report) {
 		switch o := &report.Resources[at]; {
 		case o.Status == model.Changed:
 			o.Diff = before.Diff + o.Diff
-			o.Warnings = append(o.Warnings, model.Problem{Pos: o.Pos, ID: o.ID, Note: true, Advice: model.Advice{Message: "it has changed before the reboot, and again after it"}})
+			o.Warnings = append(o.Warnings, model.Problem{Pos: o.Pos, ID: o.ID, Note: true, Message: "it has changed before the reboot, and again after it"})
 		case o.Status != model.Stable:
 		case before.File == "":
 			o.Status, o.Reason = before.Status, before.Reason

@@ -77,8 +77,8 @@ func TestARolledBackReleaseStaysAway(t *testing.T) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()
 			h := &releaseHistory{
-				buildHistory: buildHistory{t: t, command: triggers[seed%3], dir: t.TempDir(), random: rand.New(rand.NewPCG(seed, 11))},
-				commits:      []string{"v0"}, passed: map[string]bool{}, undone: map[string]bool{}, failedWith: map[string][]string{},
+				t: t, command: triggers[seed%3], dir: t.TempDir(), random: rand.New(rand.NewPCG(seed, 11)),
+				commits: []string{"v0"}, passed: map[string]bool{}, undone: map[string]bool{}, failedWith: map[string][]string{},
 			}
 			h.mustRun("mkdir 0")
 			h.dir = filepath.Join(h.dir, "0")

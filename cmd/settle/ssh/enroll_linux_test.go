@@ -60,7 +60,7 @@ type enrollment struct {
 }
 
 func TestEnrolling(t *testing.T) {
-	e := enrollment{box: box{Machine: machine.StartOffline(t)}, issuer: ed25519.NewKeyFromSeed([]byte(rand.Text() + rand.Text())[:ed25519.SeedSize])}
+	e := enrollment{Machine: machine.StartOffline(t), issuer: ed25519.NewKeyFromSeed([]byte(rand.Text() + rand.Text())[:ed25519.SeedSize])}
 	e.Shell(t, `printf '#!/bin/sh\nexit 101\n' >/usr/sbin/policy-rc.d; chmod +x /usr/sbin/policy-rc.d`)
 	e.Install(t, "openssh-server openssl python3")
 	e.Shell(t, startNodes)

@@ -58,7 +58,7 @@ type Place struct {
 }
 
 func newPlace(file *parse.File, key string) Place {
-	return Place{File: file, Subject: entry.Subject{Property: key}}
+	return Place{File: file, Property: key}
 }
 
 type scopedCode struct {

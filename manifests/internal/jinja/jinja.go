@@ -103,7 +103,7 @@ func (f *File) run(c Context, isValue bool, finish func(*run)) (failure *Error) 
 	if c.Rules == nil {
 		c.Rules = &py.Rules{}
 	}
-	r := &run{Context: c, place: place{file: f}, out: &stream{}, values: make(map[string]py.Value, f.names), modules: map[*unit]py.Value{}}
+	r := &run{Context: c, file: f, out: &stream{}, values: make(map[string]py.Value, f.names), modules: map[*unit]py.Value{}}
 	var u *unit
 	defer func() {
 		switch p := recover().(type) {

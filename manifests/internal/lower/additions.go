@@ -31,7 +31,7 @@ func (l *lowering) noteAddition(in *instance, u *use, variable folders.Variable)
 		return
 	}
 	v, _, isKnown := l.env.Value(u.scope, name)
-	a := addition{list: list{pos: u.Pos, by: u.Declaration, in: u.in}, use: u, isUnknown: !isKnown}
+	a := addition{pos: u.Pos, by: u.Declaration, in: u.in, use: u, isUnknown: !isKnown}
 	if isGiven {
 		a.pos, a.isExact = g.pos(), variable.ExactIf != "" && l.listGiven(u, variable).isExact
 	}

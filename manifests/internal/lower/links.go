@@ -281,7 +281,7 @@ func (k *linker) admitLoose(waiting, first side, at model.Pos) bool {
 
 func (k *linker) wish(waiting, first *resource, by model.EdgeKind) {
 	if waiting != first && waiting.index >= 0 && first.index >= 0 {
-		k.out.Wishes = append(k.out.Wishes, entry.Wish{From: waiting.index, Edge: model.Edge{On: first.index, By: by, Refresh: by == model.BySubscribe}})
+		k.out.Wishes = append(k.out.Wishes, entry.Wish{From: waiting.index, On: first.index, By: by, Refresh: by == model.BySubscribe})
 	}
 }
 

@@ -137,9 +137,10 @@ func readFormat(properties *yaml.Node, evaluate func(*yaml.Node) (any, bool)) st
 func RefuseUnknown(given value.Map, ids []string, sink *entry.Sink) {
 	for _, name := range given.Keys() {
 		if strings.Contains(name, "#") && !slices.Contains(ids, model.FactType+"#"+name) {
-			sink.Refuse(model.Problem{Pos: model.Pos{File: "--fact"}, Advice: model.Advice{
+			sink.Refuse(model.Problem{
+				File:    "--fact",
 				Message: "no fact is called " + parse.Quote(name), Suggestion: "name the fact of an instance as TYPE#NAME/FACT",
-			}})
+			})
 		}
 	}
 }

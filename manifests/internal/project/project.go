@@ -52,7 +52,7 @@ func (p *Files) DecryptSource(s entry.Subject, by *parse.File, dir string, path 
 	case err == nil:
 		return string(data), true
 	case p.MaySkip != nil && p.MaySkip(err):
-		p.Sink.Note(model.Problem{Pos: model.Pos{File: show}, Advice: model.Advice{Message: "it is not checked, because " + err.Error()}})
+		p.Sink.Note(model.Problem{File: show, Message: "it is not checked, because " + err.Error()})
 	case errors.Is(err, fs.ErrNotExist):
 		p.Sink.Refuse(s.Problem(path.Pos, fmt.Sprintf("read %s: %v", parse.Quote(path.Text), err), "create it with settle secret edit "+shelltext.Quote(show)))
 	default:

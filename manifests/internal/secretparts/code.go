@@ -4,7 +4,6 @@ import (
 	"errors"
 
 	"github.com/settle-cm/settle/manifests/entry"
-	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/condition"
 )
 
@@ -50,5 +49,5 @@ func (k *Known) HideCause(c *condition.Condition, err error, secrets *entry.Secr
 	if other, ok := errors.AsType[*condition.Error](otherErr); ok && other.Advice == wrong.Advice {
 		return err
 	}
-	return &condition.Error{Line: wrong.Line, Column: wrong.Column, OfValues: true, Advice: model.Advice{Message: "it cannot be computed", Suggestion: "the cause is hidden, because it uses a secret"}}
+	return &condition.Error{Line: wrong.Line, Column: wrong.Column, OfValues: true, Message: "it cannot be computed", Suggestion: "the cause is hidden, because it uses a secret"}
 }

@@ -303,7 +303,7 @@ func (p *piece) await() (model.Decision, error) {
 	// The Reversal is empty, because this happens only in a plan.
 	d := model.Decision{
 		Act: true, Action: model.ActionCreate, Reversal: &model.Reversal{},
-		Details: model.Details{Diff: kit.Hidden},
+		Diff: kit.Hidden,
 	}
 	d.Causes = []model.Cause{{Kind: model.CauseMissing, Object: file, Property: p.ref.Type}}
 	if !p.containsSecret() {
@@ -322,7 +322,7 @@ func unread(err error) (model.Decision, error) {
 	if errors.Is(err, model.ErrNotPermitted) {
 		return model.Decision{
 			Act: true, Reason: err.Error(),
-			Basis: model.Basis{Unread: []string{fmt.Sprintf("the file (%s)", err)}},
+			Unread: []string{fmt.Sprintf("the file (%s)", err)},
 		}, nil
 	}
 	return model.Decision{}, err
@@ -330,7 +330,7 @@ func unread(err error) (model.Decision, error) {
 
 // describe returns the decision for an edit that changes a file. noun is line or block.
 func describe(noun string, f kit.File, r textedit.Result) model.Decision {
-	d := model.Decision{Act: true, Prediction: model.Prediction{Leaves: f.Leave(r.Text)}}
+	d := model.Decision{Act: true, Leaves: f.Leave(r.Text)}
 	cause := model.Cause{Object: model.PathObject(f.Path), Property: noun}
 	where := textedit.ListLines(r.Lines)
 	if noun != "line" {

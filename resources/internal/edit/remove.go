@@ -199,13 +199,13 @@ func (r *removal) Check(_ context.Context, ask model.Ask) (model.Decision, error
 	result, err := r.apply(f.Text)
 	if err != nil {
 		//nolint:nilerr // the text is not as settle left it
-		return model.Decision{Prospects: model.Prospects{Keep: err.Error()}}, nil
+		return model.Decision{Keep: err.Error()}, nil
 	}
 	if !result.Changed() {
 		return f.Unchanged(""), nil
 	}
 	if owner := r.findOwner(ask, result.Cut.Line); owner != "" {
-		return model.Decision{Prospects: model.Prospects{Keep: "it belongs to " + owner, IsTakenOver: true}}, nil
+		return model.Decision{Keep: "it belongs to " + owner, IsTakenOver: true}, nil
 	}
 	d, hidden := describe(r.noun, f, result), strings.Contains(r.marks, hadSecret)
 	d.Diff, d.Obstacles = r.editor.diff(f, result.Text, hidden, true), r.writer.Obstacles(ask.Planned.State, f)

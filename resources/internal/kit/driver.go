@@ -96,7 +96,7 @@ func (d *Driver) Check(ctx context.Context, ask model.Ask) (model.Decision, erro
 	d.ask, d.checked = ask, nil
 	c, err := d.Compare(ctx, ask)
 	if unread, ok := errors.AsType[*UnreadError](err); ok {
-		return model.Decision{Act: true, Reason: err.Error(), Basis: model.Basis{Unread: []string{unread.What}}}, nil
+		return model.Decision{Act: true, Reason: err.Error(), Unread: []string{unread.What}}, nil
 	}
 	if c == nil {
 		return model.Decision{}, err

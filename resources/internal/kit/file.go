@@ -74,7 +74,7 @@ func (f File) Unchanged(reason string) model.Decision {
 	return model.Decision{
 		Act: true, Action: model.ActionChange, Reason: "a killed run left " + f.State.Remains,
 		Causes:   []model.Cause{{Kind: model.CauseUnfinished, Object: model.PathObject(f.Path)}},
-		Reversal: &model.Reversal{}, Prediction: model.Prediction{Leaves: f.Leave(f.Text)},
+		Reversal: &model.Reversal{}, Leaves: f.Leave(f.Text),
 	}
 }
 

@@ -78,11 +78,11 @@ func (*removal) About() model.About { return model.About{Independent: true} }
 func (r *removal) Check(_ context.Context, ask model.Ask) (model.Decision, error) {
 	v, err := r.judge(ask.Planned.State)
 	if err != nil || v.keep != "" || v.Kind == disk.Missing && v.Remains == "" {
-		return model.Decision{Prospects: model.Prospects{Keep: v.keep}}, err
+		return model.Decision{Keep: v.keep}, err
 	}
 	d := model.Decision{
 		Act: true, Action: model.ActionRemove,
-		Prediction: model.Prediction{Leaves: []model.Outcome{{Object: r.Object, Absent: true}}},
+		Leaves: []model.Outcome{{Object: r.Object, Absent: true}},
 	}
 	if ask.NeedsReversal {
 		s := PathSubject(r.Name)

@@ -104,7 +104,7 @@ func (r *pathReturn) isUnproven(p present) bool {
 func (r *pathReturn) Check(_ context.Context, ask model.Ask) (model.Decision, error) {
 	p, err := r.look(ask.Planned.State)
 	if err != nil || p.keep != "" {
-		return model.Decision{Prospects: model.Prospects{Keep: p.keep}}, err
+		return model.Decision{Keep: p.keep}, err
 	}
 	c := r.compare(p)
 	switch {

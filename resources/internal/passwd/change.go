@@ -118,7 +118,7 @@ func (s *Spec) Drive() model.Spec {
 
 func (s *Spec) compare(ctx context.Context, ask model.Ask) (*kit.Change, error) {
 	c := &Change{
-		Change: kit.Change{Object: s.Account}, Account: s.Account, Owner: ask.Owner, Early: ask.Planned.Early,
+		Object: s.Account, Account: s.Account, Owner: ask.Owner, Early: ask.Planned.Early,
 		Inquiry: s.DB.Inquire(ctx), db: s.DB, ask: ask,
 	}
 	if handOver := s.DB.env.HandOver; handOver != nil {

@@ -60,7 +60,7 @@ func Return[T any](
 
 // Leave cancels the change, and records the reason why the account is kept as it is.
 func (c *Change) Leave(reason string) {
-	c.Decision, c.Programs = model.Decision{Prospects: model.Prospects{Keep: reason}}, nil
+	c.Decision, c.Programs = model.Decision{Keep: reason}, nil
 }
 
 // Displace records that the account other is removed to free its id. This is reported as a cause, since a step with a

@@ -53,7 +53,7 @@ func (k *kind) decidesAccess(property string) bool {
 // needAccounts adds the accounts under `uses` to the needs of r, so that they keep their login.
 func (r *resource) needAccounts(b *model.Body) {
 	for _, property := range slices.Sorted(maps.Keys(r.Access.Uses)) {
-		account := &resource{kind: r.kind, Instance: program.Instance{Name: r.textOf(property), Values: r.Values}}
+		account := &resource{kind: r.kind, Name: r.textOf(property), Values: r.Values}
 		if account.Name != "" && !r.Absent {
 			need := model.Object{Kind: program.KindOf(r.Access.Uses[property]), Name: account.identify().Name}
 			b.Objects.Needs = append(b.Objects.Needs, need)
@@ -71,7 +71,7 @@ func (k *kind) closeAccount(left model.Leftover) model.Spec {
 	values = slices.DeleteFunc(values, func(e value.Entry) bool { return !slices.Contains(k.Identity, e.Key) })
 	r := &resource{
 		kind: k, object: left.Object, sensitive: stored.Sensitive,
-		Instance: program.Instance{Name: stored.Name, Values: values, RunAs: stored.RunAs},
+		Name: stored.Name, Values: values, RunAs: stored.RunAs,
 	}
 	for _, name := range slices.Sorted(maps.Keys(k.Access.Close)) {
 		r.assignAll(state{name: {k.Access.Close[name]}})

@@ -147,10 +147,12 @@ func (f *fixture) read(things string) error {
 		f.must(os.MkdirAll(world.StateDir, 0o700))
 	}
 	f.table = resources.NewTable(world)
-	src := manifests.Source{Path: "settle.yaml", Dir: f.dir, Bytes: f.expand("resources:\n- thing: [" + things + "]\n" + f.rest)}
-	src.Include = os.ReadFile
-	src.List = func(dir string) ([]string, error) { return fs.Glob(os.DirFS(dir), "*") }
-	src.Folders = manifests.Folders{Program: f.table.Program, Guards: f.table.Guards}
+	src := manifests.Source{
+		Path: "settle.yaml", Dir: f.dir, Bytes: f.expand("resources:\n- thing: [" + things + "]\n" + f.rest),
+		Include: os.ReadFile,
+		List:    func(dir string) ([]string, error) { return fs.Glob(os.DirFS(dir), "*") },
+		Folders: manifests.Folders{Program: f.table.Program, Guards: f.table.Guards},
+	}
 	result := manifests.Read(src, f.table.Types)
 	if result.Manifest == nil {
 		return errors.New(result.Problems[0].String())
@@ -238,6 +240,6 @@ func apply(f *fixture) {
 }
 
 var (
-	plan      = model.Ask{CheckMode: model.CheckMode{Preview: true}}
+	plan      = model.Ask{Preview: true}
 	refreshed = model.Ask{Refresh: model.PendingRefresh{Due: model.Yes, By: []string{"file#config"}}}
 )

@@ -190,7 +190,7 @@ func (r *resource) noteOtherHosts(c *kit.Change) {
 const notRevoked = "the key is not revoked: "
 
 func keepFor(reason string) *kit.Change {
-	return &kit.Change{Decision: model.Decision{Prospects: model.Prospects{Keep: reason}}}
+	return &kit.Change{Keep: reason}
 }
 
 // judgeKeys runs the lockout checks on a change to authorized_keys, and makes the new content visible to later resources in

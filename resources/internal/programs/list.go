@@ -10,7 +10,6 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/model"
-	"github.com/settle-cm/settle/model/program"
 	"github.com/settle-cm/settle/model/value"
 	"github.com/settle-cm/settle/providers/proc"
 )
@@ -42,7 +41,7 @@ func (k *kind) list(ctx context.Context, ask model.ListAsk) (model.Listing, erro
 
 // callList returns the output of `list`, or nil if the `run_as` user or a required executable is missing.
 func (k *kind) callList(ctx context.Context, ask model.ListAsk) ([]byte, error) {
-	r := &resource{kind: k, Instance: program.Instance{RunAs: k.Lister.RunAs}}
+	r := &resource{kind: k, RunAs: k.Lister.RunAs}
 	for _, name := range k.Lister.Programs {
 		r.Needs = append(r.Needs, model.Object{Kind: model.ObjectProgram, Name: name})
 	}

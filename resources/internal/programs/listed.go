@@ -102,7 +102,7 @@ func (k *kind) readListed(line listLine) (*resource, error) {
 	if err != nil {
 		return nil, err
 	}
-	r := &resource{kind: k, Instance: program.Instance{Name: line.Name}}
+	r := &resource{kind: k, Name: line.Name}
 	for _, p := range k.Properties {
 		rule := k.Lister.Rules[p.Name]
 		v, _ := printed.At(p.Name)

@@ -8,7 +8,6 @@ import (
 	"slices"
 
 	"github.com/settle-cm/settle/model"
-	"github.com/settle-cm/settle/model/program"
 	"github.com/settle-cm/settle/model/secret"
 	"github.com/settle-cm/settle/model/value"
 	"github.com/settle-cm/settle/resources/internal/kit"
@@ -94,7 +93,7 @@ func (k *kind) remove(left model.Leftover) model.Spec {
 	}
 	r := &resource{
 		kind: k, object: left.Object, sensitive: stored.Sensitive,
-		Instance: program.Instance{Name: stored.Name, Absent: true, Values: values, RunAs: stored.RunAs, Owns: stored.Owns, Inherited: stored.Inherited},
+		Name: stored.Name, Absent: true, Values: values, RunAs: stored.RunAs, Owns: stored.Owns, Inherited: stored.Inherited,
 	}
 	if left.Kind == model.ObjectGrants {
 		return r.revokeGrants()
@@ -185,7 +184,7 @@ func readNumbers(v any) any {
 // compareLeftover returns the change that prunes an orphaned object. identity is the type's identity when the object was
 // recorded.
 func (r *resource) compareLeftover(ctx context.Context, ask model.Ask, left model.Leftover, identity []string) (*kit.Change, error) {
-	c := &change{Change: kit.Change{Object: r.object}}
+	c := &change{Object: r.object}
 	if !slices.Equal(identity, r.Identity) { // the same object may still be declared, under its new identity
 		c.Keep = "the identity of its type has changed"
 		return &c.Change, nil

@@ -123,7 +123,7 @@ func (r *Runner) decodeCall(text []byte, object model.Object, dir string) (res *
 	values, _ := readValues(c.Values) // encode wrote them, so they are valid
 	return &resource{
 		kind: k, object: object, timeout: time.Duration(c.Timeout), sensitive: c.Sensitive, spared: c.Spared, onceSecret: c.Held, isOfUndo: true,
-		Instance:    program.Instance{Name: c.Name, Absent: c.Absent, Values: values, RunAs: c.RunAs, Owns: c.Owns},
+		Name: c.Name, Absent: c.Absent, Values: values, RunAs: c.RunAs, Owns: c.Owns,
 		storedItems: c.Items,
 	}, c.Proof, err
 }
@@ -227,7 +227,7 @@ func (r *resource) compareFormer(ctx context.Context, ask model.Ask) (*kit.Chang
 // compareRefreshed returns the undo step that refreshes an object after the resources that it subscribes to were rolled
 // back.
 func (r *resource) compareRefreshed(ctx context.Context, ask model.Ask) (*kit.Change, error) {
-	c := &change{Change: kit.Change{Object: r.object}}
+	c := &change{Object: r.object}
 	c.LastState = ask.Last.State
 	if ask.Refresh.Due != model.Yes {
 		return &c.Change, nil

@@ -15,7 +15,7 @@ import (
 // lastApplied returns an Ask whose ownership record has the given properties.
 func lastApplied(properties string) model.Ask {
 	return model.Ask{
-		Lookups: model.Lookups{Proof: func(model.Object) string { return `{"properties":` + properties + `}` }},
+		Proof: func(model.Object) string { return `{"properties":` + properties + `}` },
 	}
 }
 

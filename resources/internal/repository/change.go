@@ -137,7 +137,7 @@ func (r *repository) renew(ctx context.Context, s *state, effect *model.Effect) 
 
 // Check compares the repository's files with the declaration. It downloads nothing.
 func (r *repository) Check(ctx context.Context, ask model.Ask) (model.Decision, error) {
-	d := model.Decision{Reason: "as declared", Basis: model.Basis{Read: []string{"repository"}}}
+	d := model.Decision{Reason: "as declared", Read: []string{"repository"}}
 	s, err := r.compare(ctx, ask)
 	if err != nil {
 		return d, err

@@ -35,10 +35,8 @@ func (m *machine) decode(b *model.Body) model.Spec {
 	r := &repository{
 		machine: m, provider: b.Text("provider"), absent: b.Text("ensure") == "absent",
 		sensitive: b.Bool("sensitive"), timeout: b.Duration("timeout"),
-		entry: entry{
-			id: cmp.Or(b.Text("repository"), b.Name), url: b.Text("url"), priority: decodePriority(b), options: decodeOptions(b),
-			suites: decodeWords(b, "suites"), components: decodeWords(b, "components"), architectures: decodeWords(b, "architectures"),
-		},
+		id: cmp.Or(b.Text("repository"), b.Name), url: b.Text("url"), priority: decodePriority(b), options: decodeOptions(b),
+		suites: decodeWords(b, "suites"), components: decodeWords(b, "components"), architectures: decodeWords(b, "architectures"),
 	}
 	if r.id != "" && !validID().MatchString(r.id) {
 		b.Refuse("repository", fmt.Sprintf("%q cannot name the file of a repository", r.id), "use letters, digits, dots, hyphens and underscores, and write the address as url")

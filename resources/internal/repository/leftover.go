@@ -18,7 +18,7 @@ func (m *machine) remove(l model.Leftover) model.Spec {
 	if slices.Contains(l.Proofs, listedProof) {
 		return &listed{machine: m, line: l.Name, absent: true, backsUp: m.BackupDir != ""}
 	}
-	r := &repository{machine: m, entry: entry{id: l.Name}, absent: true, backsUp: m.BackupDir != ""}
+	r := &repository{machine: m, id: l.Name, absent: true, backsUp: m.BackupDir != ""}
 	if len(l.Proofs) > 0 {
 		r.provider, _, _ = strings.Cut(l.Proofs[len(l.Proofs)-1], " ")
 	}
@@ -34,7 +34,7 @@ func (l leftover) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 	}
 	if s.source.Exists && !slices.Contains(l.proofs, l.prove(s.manager, s.source.Text)) {
 		return model.Decision{
-			Prospects: model.Prospects{Keep: s.source.Path + " was changed since settle wrote it"},
+			Keep: s.source.Path + " was changed since settle wrote it",
 		}, nil
 	}
 	for _, path := range []string{s.source.Path, s.keyring.Path} {
@@ -42,7 +42,7 @@ func (l leftover) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 			continue
 		}
 		if owner := ask.Owner(model.PathObject(path)); owner != "" && (s.source.Exists || s.keyring.Exists) {
-			return model.Decision{Prospects: model.Prospects{Keep: owner + " still needs " + path}}, nil
+			return model.Decision{Keep: owner + " still needs " + path}, nil
 		}
 	}
 	d, err := l.repository.Check(ctx, ask)

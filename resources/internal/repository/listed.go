@@ -126,7 +126,7 @@ func (r *listed) rewrite(list string) (text string, hasLine bool) {
 
 // Check compares apt's source files with the declared line.
 func (r *listed) Check(_ context.Context, ask model.Ask) (model.Decision, error) {
-	d := model.Decision{Reason: "as declared", Basis: model.Basis{Read: []string{"repository"}}}
+	d := model.Decision{Reason: "as declared", Read: []string{"repository"}}
 	object := packages.Repository(r.line)
 	due, err := r.compare(ask.Planned.State)
 	if err != nil || len(due) == 0 {

@@ -197,7 +197,7 @@ func (s *survey) declareFile(ctx context.Context, found *finding) {
 		if f.hasUsualRights() || s.cover.present[f.path] != nil {
 			return
 		}
-		found.drafts = append(found.drafts, model.Draft{Ref: model.Ref{Type: "file", Name: f.path}})
+		found.drafts = append(found.drafts, model.Draft{Type: "file", Name: f.path})
 	default:
 		found.drafts[0].Content = &model.Content{Bytes: f.content, Secret: s.explainSecret(f.path, s.dropStock(ctx, f))}
 		if model.FindGrantor(f.path) == "sudo" {

@@ -144,7 +144,7 @@ func (s *survey) mayBeAhead(ctx context.Context, r *model.Resource) bool {
 	// On an error, there are no causes.
 	d, _ := r.Check(ctx, model.Ask{
 		ID: r.ID(), Last: model.LastRun{State: s.ask.Memory.LastStateOf(r)},
-		CheckMode: model.CheckMode{SkipGuards: true},
+		SkipGuards: true,
 	})
 	return slices.ContainsFunc(d.Causes, func(c model.Cause) bool {
 		return c.Kind == model.CauseSourceChanged || c.Kind == model.CauseManifestChanged && c.Property == "content"

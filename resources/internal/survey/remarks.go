@@ -87,7 +87,7 @@ func (s *survey) differs(ctx context.Context, r *model.Resource) bool {
 	}
 	d, err := r.Check(ctx, model.Ask{
 		ID: r.ID(), Last: model.LastRun{State: s.ask.Memory.LastStateOf(r)},
-		CheckMode: model.CheckMode{SkipGuards: true, Preview: true},
+		SkipGuards: true, Preview: true,
 	})
 	return err == nil && d.Act && d.Unread == nil
 }

@@ -170,7 +170,7 @@ func (s *survey) add(o model.Object, ref model.Ref, kind model.FindingKind, reas
 		f = &finding{}
 		s.all, s.byObject[o] = append(s.all, f), f
 	}
-	*f = finding{Finding: model.Finding{ID: ref.String(), Kind: kind, Reason: reason}, object: o, drafts: []model.Draft{{Ref: ref}}}
+	*f = finding{ID: ref.String(), Kind: kind, Reason: reason, object: o, drafts: []model.Draft{{Ref: ref}}}
 	return f
 }
 

@@ -30,8 +30,8 @@ func isUnitSwitch(f *file) bool {
 // findUnit returns the systemd unit that a unit file or drop-in belongs to, or "".
 func findUnit(name string) string {
 	dir, unit := path.Split(name)
-	if strings.HasSuffix(dir, ".d/") {
-		dir, unit = path.Split(strings.TrimSuffix(dir, ".d/"))
+	if before, ok := strings.CutSuffix(dir, ".d/"); ok {
+		dir, unit = path.Split(before)
 	}
 	if !strings.HasSuffix(dir, "/systemd/system/") || units.Suffix(unit) == "" {
 		return ""

@@ -74,12 +74,12 @@ func matchWhole(line string) *regexp.Regexp {
 func proposeEdit(have, want []string, at, gone, added int) (next []string, candidates []Derived) {
 	switch {
 	case added == 0:
-		return slices.Concat(have[:at], have[at+1:]), []Derived{{Line: Line{Text: have[at], Absent: true}, Former: have[at]}}
+		return slices.Concat(have[:at], have[at+1:]), []Derived{{Text: have[at], Absent: true, Former: have[at]}}
 	case gone == 0:
-		candidates = []Derived{{Line: Line{Text: want[at]}}}
+		candidates = []Derived{{Text: want[at]}}
 		if at > 0 && at < len(have) {
 			for _, place := range []Place{{After: matchWhole(have[at-1])}, {Before: matchWhole(have[at])}} {
-				candidates = append(candidates, Derived{Line: Line{Text: want[at], Place: place}})
+				candidates = append(candidates, Derived{Text: want[at], Place: place})
 			}
 		}
 		return slices.Concat(have[:at], want[at:at+1], have[at:]), append(withKeys(candidates), candidates...)

@@ -185,7 +185,7 @@ func (k *movedKeys) Check(ctx context.Context, ask model.Ask) (model.Decision, e
 	}
 	if u := t.User(k.user); u != nil {
 		if running := findProcesses(u); running != "" {
-			return model.Decision{Prospects: model.Prospects{Keep: running}}, nil
+			return model.Decision{Keep: running}, nil
 		}
 	}
 	return k.Spec.Check(ctx, ask)

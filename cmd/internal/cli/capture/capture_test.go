@@ -38,7 +38,7 @@ func TestAddInclude(t *testing.T) {
 func TestAFailedCaptureLeavesNothing(t *testing.T) {
 	const manifest = "resources: []\n"
 	draft := func(name string) model.Draft {
-		return model.Draft{Ref: model.Ref{Type: "file", Name: name}, For: "file#" + name, Content: &model.Content{}}
+		return model.Draft{Type: "file", Name: name, For: "file#" + name, Content: &model.Content{}}
 	}
 	for want, c := range map[string]model.Capture{
 		"no clean absolute path": {Drafts: []model.Draft{draft("/etc/a"), draft("/../types/x")}},
@@ -78,7 +78,7 @@ func TestACaptureOfOnlyDataStartsAProject(t *testing.T) {
 		t.Fatalf("a capture of nothing starts a project, or fails: %v", err)
 	}
 	data := []model.Remark{{ID: "/etc/letsencrypt", Reason: "certbot rewrites it"}}
-	if _, err := p.Write(t.Context(), &model.Capture{Survey: model.Survey{Data: data}}); err != nil {
+	if _, err := p.Write(t.Context(), &model.Capture{Data: data}); err != nil {
 		t.Fatal(err)
 	}
 	if notes, _ := os.ReadFile(p.path("captured/NOTES.md")); p.IsNew() || !strings.Contains(string(notes), data[0].ID) {

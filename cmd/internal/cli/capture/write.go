@@ -53,10 +53,11 @@ func (p *Project) Write(ctx context.Context, c *model.Capture) (Written, error) 
 	}
 	defer root.Close()
 	isNew := p.IsNew()
-	w := &writer{Project: p, root: root, admins: c.Admins, sites: c.Sites, batch: time.Now().Format(time.DateOnly), Written: Written{
+	w := &writer{
+		Project: p, root: root, admins: c.Admins, sites: c.Sites, batch: time.Now().Format(time.DateOnly),
 		Resources: []string{}, Manifests: []string{}, Clear: []string{}, Notes: []string{}, Owned: []string{},
 		Encrypted: []model.Remark{}, Replaced: []model.Remark{}, LeftOut: append([]model.Remark{}, c.Refused...),
-	}}
+	}
 	if p.IsOfSite {
 		w.batch = toName(p.Host, "-") + "-" + w.batch
 	}

@@ -15,18 +15,18 @@ import (
 
 func TestOneCauseGivesOneFault(t *testing.T) {
 	now := time.Now()
-	down := failure{Question: model.Question{ID: "service#web", Kind: model.AskService}, since: now}
+	down := failure{ID: "service#web", Kind: model.AskService, since: now}
 	longDown := failure{Question: down.Question, since: now.Add(-time.Hour)}
 	covering := func(id string, causes ...string) failure {
-		return failure{Question: model.Question{ID: id, Kind: model.AskCheck, Causes: causes}, since: now}
+		return failure{ID: id, Kind: model.AskCheck, Causes: causes, since: now}
 	}
 	aged := func(age time.Duration) failure {
-		return failure{Question: model.Question{ID: "alert:a", Kind: model.AskCheck, For: time.Hour}, since: now.Add(-age)}
+		return failure{ID: "alert:a", Kind: model.AskCheck, For: time.Hour, since: now.Add(-age)}
 	}
 	failed := []model.ResourceReport{newResult("package#web", model.Failed), newResult(down.ID, model.Skipped), newResult("exec#optional", model.Failed)}
 	failed[1].RootCause, failed[2].Ignored = "package#web", true
 	failedWeb := having(down.ID, model.Failed)
-	disabled := failure{Question: model.Question{ID: "disabled:service#web", Kind: model.AskService}, since: now}
+	disabled := failure{ID: "disabled:service#web", Kind: model.AskService, since: now}
 	for _, c := range []struct {
 		situation string
 		applied   []model.ResourceReport
@@ -66,8 +66,8 @@ func TestAManifestThatDoesNotLoadExplainsOnlyTheAlertOfAPull(t *testing.T) {
 	const timer = "service#job-settle-pull-site.timer"
 	r := &runs{}
 	r.add(idManifest, time.Time{}, "")
-	r.groupFaults([]failure{{Question: model.Question{ID: "alert:due", Kind: model.AskCheck, Causes: []string{timer}}}}, time.Time{})
-	faults, _ := r.groupFaults([]failure{{Question: model.Question{ID: timer, Kind: model.AskService}}}, time.Time{})
+	r.groupFaults([]failure{{ID: "alert:due", Kind: model.AskCheck, Causes: []string{timer}}}, time.Time{})
+	faults, _ := r.groupFaults([]failure{{ID: timer, Kind: model.AskService}}, time.Time{})
 	if waiting := r.listWaiting(); len(faults) != 1 || fmt.Sprint(waiting) != "[alert:due]" {
 		t.Errorf("got the faults %v, and %v waits", faults, waiting)
 	}

@@ -42,7 +42,7 @@ func TestHowFarAHostIsBehind(t *testing.T) {
 		{"the apply has recorded no commit", project, "", 0, false},
 		{"the project is not in git", t.TempDir(), other, 0, false},
 	} {
-		hosts := []health.Status{{Last: &model.RunRecord{RunOrigin: model.RunOrigin{Commit: c.commit}}}, {}}
+		hosts := []health.Status{{Last: &model.RunRecord{Commit: c.commit}}, {}}
 		CompareCommits(t.Context(), hosts, c.dir)
 		if h := hosts[0]; h.Behind != c.behind || h.LacksCommit != c.lacks {
 			t.Errorf("%s: got %d behind, not in the checkout: %t", c.rule, h.Behind, h.LacksCommit)

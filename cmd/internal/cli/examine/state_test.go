@@ -35,7 +35,7 @@ type events []event
 func newState(t *testing.T, past ...event) *state {
 	t.Helper()
 	isAlive := func(p model.Process) bool { return p.PID == os.Getpid() }
-	s := &state{t: t, Store: journal.Store{Dir: filepath.Join(t.TempDir(), "state"), Identity: "shop", Alive: isAlive, Boot: "this"}}
+	s := &state{t: t, Dir: filepath.Join(t.TempDir(), "state"), Identity: "shop", Alive: isAlive, Boot: "this"}
 	s.add(past...)
 	return s
 }

@@ -214,7 +214,7 @@ func TestAnotherManifestIsATwinUntilItIsApplied(t *testing.T) {
 
 func TestARuleIsKeptWhileThisManifestRemembersIt(t *testing.T) {
 	created := func(id string) model.Record {
-		return (&model.Creation{ID: id, Object: model.Object{Kind: "rule", Name: id}}).Record()
+		return (&model.Creation{ID: id, Kind: "rule", Name: id}).Record()
 	}
 	s := newState(t, applied{records: []model.Record{created("ufw#ssh"), created("ufw#shared")}})
 	kept := []model.LeftBehind{{ID: "ufw#ssh"}, {ID: "ufw#shared", IsOfOther: true}, {ID: "ufw#forgotten"}}

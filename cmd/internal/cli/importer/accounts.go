@@ -64,7 +64,7 @@ func (c *conversion) convertGroups(groups *yaml.Node) {
 	e := c.main
 	if groups.Kind == yaml.ScalarNode && !ansiblecfg.IsTemplate(groups.Value) {
 		names := list()
-		for _, name := range strings.Fields(strings.ReplaceAll(groups.Value, ",", " ")) {
+		for name := range strings.FieldsSeq(strings.ReplaceAll(groups.Value, ",", " ")) {
 			names.Content = append(names.Content, str(name))
 		}
 		e.set("groups", names)

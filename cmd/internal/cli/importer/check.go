@@ -124,7 +124,7 @@ func (p *Project) load(ctx context.Context, t trial, texts map[string]string) mo
 	}
 	src, _, err := argfiles.ReadManifest(ctx, "-", strings.NewReader(w.String()))
 	if err != nil {
-		return model.Problems{{Advice: model.Advice{Message: err.Error()}}}
+		return model.Problems{{Message: err.Error()}}
 	}
 	src.Path, src.Dir = filepath.Join(p.site.Dir, p.Manifest), absolute(p.site.Dir)
 	read := src.Include

@@ -159,7 +159,7 @@ func isBound(at use, play *draft, name string, seen map[*draft]bool) bool {
 
 // decideInPlay adds a manual decision for a play keyword.
 func (p *Project) decideInPlay(d *draft, name, question string) {
-	d.steps = append(d.steps, p.convert(d, &playbook.Task{Pos: d.Play.Pos, Name: name, Module: "meta", Context: playbook.Context{Doubt: question}}, nil, false))
+	d.steps = append(d.steps, p.convert(d, &playbook.Task{Pos: d.Play.Pos, Name: name, Module: "meta", Doubt: question}, nil, false))
 }
 
 var jinjaWords = strings.Fields("if else and or not in is defined version match search true false")

@@ -71,11 +71,9 @@ func (u *unmadeFiles) load(ctx context.Context, rest string) (model.Problems, er
 	u.disk = src.Inputs
 	result, err := project.Read(ctx, manifests.Source{
 		Path: caseManifest, Dir: u.Dir, Identity: filepath.Join(u.Dir, caseManifest), Bytes: src.Bytes,
-		Inputs: manifests.Inputs{
-			Foreign: true, Include: u.read, List: u.list,
-			Decrypt: func(string, []byte) ([]byte, error) { return nil, errUnknown },
-			MaySkip: func(error) bool { return true },
-		},
+		Foreign: true, Include: u.read, List: u.list,
+		Decrypt: func(string, []byte) ([]byte, error) { return nil, errUnknown },
+		MaySkip: func(error) bool { return true },
 	}, project.ReadOptions{})
 	return result.Problems, err
 }

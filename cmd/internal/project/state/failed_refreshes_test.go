@@ -12,12 +12,12 @@ import (
 // declareSubscribers returns a manifest with file#conf, file#cert and one `refreshonly` subscriber of file#conf for each
 // word. Options follow a name after colons.
 func declareSubscribers(words string) *model.Manifest {
-	m := &model.Manifest{Resources: []model.Resource{{Ref: model.Ref{Type: "file", Name: "conf"}}, {Ref: model.Ref{Type: "file", Name: "cert"}}}}
+	m := &model.Manifest{Resources: []model.Resource{{Type: "file", Name: "conf"}, {Type: "file", Name: "cert"}}}
 	for word := range strings.FieldsSeq(words) {
 		options := strings.Split(word, ":")
 		r := model.Resource{
-			Ref:   model.Ref{Type: "exec", Name: options[0]},
-			Edges: model.Edges{Upstream: []model.Edge{{On: 0, Refresh: true}}},
+			Type: "exec", Name: options[0],
+			Upstream: []model.Edge{{On: 0, Refresh: true}},
 		}
 		r.Exec = &model.Exec{IsRefreshOnly: !slices.Contains(options, "plain")}
 		switch options[len(options)-1] {

@@ -79,7 +79,7 @@ func FindManaged(rendered []byte, dir string) (problems model.Problems) {
 			isInside := !filepath.IsAbs(whole) || dir != "" && strings.HasPrefix(whole+"/", dir+"/")
 			if isInside && path != "" && p.When != "false" && !strings.HasPrefix(whole, "${redacted.") {
 				message := fmt.Sprintf("%q is relative to the manifest", strings.TrimPrefix(path, cmp.Or(dir, "\x00")+"/"))
-				problems = append(problems, model.Problem{ID: p.kind + "#" + p.name, Property: property, Advice: model.Advice{Message: message}})
+				problems = append(problems, model.Problem{ID: p.kind + "#" + p.name, Property: property, Message: message})
 			}
 		}
 		if p.kind != "exec" {

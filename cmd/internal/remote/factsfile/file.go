@@ -78,7 +78,7 @@ func Open(sources []string, manifest, name string) *File {
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
 	case err != nil:
-		f.Problems = model.Problems{{Pos: model.Pos{File: f.Path}, Advice: model.AdviceOf(model.WithoutPath(err))}}
+		f.Problems = model.Problems{{File: f.Path, Advice: model.AdviceOf(model.WithoutPath(err))}}
 	default:
 		f.IsOurs = hosts.IsGathered(text)
 		f.sections, f.Problems = decode(f.Path, text)

@@ -21,7 +21,7 @@ var inactiveEndings = []string{".old", ".example", ".sample", ".dist", ".disable
 func (d *Directory) add(path string, c ansiblecfg.Config) {
 	ending := filepath.Ext(path)
 	note := func(message, suggestion string) {
-		d.Notes = append(d.Notes, model.Problem{Pos: model.Pos{File: path}, Note: true, Advice: model.Advice{Message: message, Suggestion: suggestion}})
+		d.Notes = append(d.Notes, model.Problem{File: path, Note: true, Message: message, Suggestion: suggestion})
 	}
 	switch {
 	case slices.Contains(varsExtensions, ending) || slices.Contains(c.YAMLEndings, ending) || !containsYAML(path):

@@ -56,11 +56,11 @@ type NameError struct{ model.Problem }
 func (e *NameError) Error() string { return e.String() }
 
 func refuseName(pos model.Pos, message, suggestion string) error {
-	return &NameError{model.Problem{Pos: pos, Advice: model.Advice{Message: message, Suggestion: suggestion}}}
+	return &NameError{model.Problem{Pos: pos, Message: message, Suggestion: suggestion}}
 }
 
 func refuse(pos model.Pos, message, suggestion string) error {
-	return model.Problems{{Pos: pos, Advice: model.Advice{Message: message, Suggestion: suggestion}}}
+	return model.Problems{{Pos: pos, Message: message, Suggestion: suggestion}}
 }
 
 // parseName splits [USER@]HOST[:PORT]. An IPv6 address with a port needs brackets.

@@ -23,8 +23,8 @@ func TestTheStatusThatAHostSends(t *testing.T) {
 		want    string
 	}{
 		{"the answer counts, under the name that the user gave", runinfo.HostRun{}, good, "web1 deferred 75 error=false"},
-		{"the host did not answer", runinfo.HostRun{Connection: runinfo.Unreachable, Report: model.Report{Error: "refused"}}, "", "web1 unreachable 75 error=true"},
-		{"the command has failed there", runinfo.HostRun{Report: model.Report{ExitCode: exit.Denied}}, good, "web1 unknown 1 error=true"},
+		{"the host did not answer", runinfo.HostRun{Connection: runinfo.Unreachable, Error: "refused"}, "", "web1 unreachable 75 error=true"},
+		{"the command has failed there", runinfo.HostRun{ExitCode: exit.Denied}, good, "web1 unknown 1 error=true"},
 		{"the answer is no JSON", runinfo.HostRun{}, "Welcome", "web1 unknown 1 error=true"},
 	} {
 		var site health.SiteStatus
@@ -62,8 +62,8 @@ func TestTheFaultsThatAHostSends(t *testing.T) {
 		want    string
 	}{
 		{"the answer counts, under the name that the user gave", runinfo.HostRun{}, good, "web1 1 faults=1 error=false"},
-		{"the host is unreachable", runinfo.HostRun{Connection: runinfo.Unreachable, Report: model.Report{Error: "refused"}}, "", "web1 75 faults=0 error=true"},
-		{"the command has failed there", runinfo.HostRun{Report: model.Report{ExitCode: exit.Denied}}, good, "web1 1 faults=0 error=true"},
+		{"the host is unreachable", runinfo.HostRun{Connection: runinfo.Unreachable, Error: "refused"}, "", "web1 75 faults=0 error=true"},
+		{"the command has failed there", runinfo.HostRun{ExitCode: exit.Denied}, good, "web1 1 faults=0 error=true"},
 		{"the answer is no JSON", runinfo.HostRun{}, "Welcome", "web1 1 faults=0 error=true"},
 	} {
 		var site health.SiteFaults

@@ -13,8 +13,8 @@ import (
 // printStored returns what settle show -o json prints on a host that has come across a text.
 func printStored(text string) string {
 	resources := []model.ResourceReport{{
-		Declaration: model.Declaration{ID: "exec#read", Type: "exec", Name: "read"},
-		Status:      model.Failed, Exit: new(1), Command: "a && b <c " + text, Output: "old " + text + "\n",
+		ID: "exec#read", Type: "exec", Name: "read",
+		Status: model.Failed, Exit: new(1), Command: "a && b <c " + text, Output: "old " + text + "\n",
 		Causes: []model.Cause{{Kind: model.CauseGuard, From: text}},
 	}}
 	report := model.Report{

@@ -37,7 +37,7 @@ func (c *Command) keepLastRollout(ctx context.Context, r *rollout.Run) *exit.Ref
 	var names, left []string
 	var notes model.Problems
 	note := func(advice model.Advice) {
-		notes = append(notes, model.Problem{Pos: model.Pos{File: c.Payload.Path}, Note: true, Advice: advice})
+		notes = append(notes, model.Problem{File: c.Payload.Path, Note: true, Advice: advice})
 	}
 	for n, h := range r.Hosts {
 		switch {

@@ -71,7 +71,7 @@ func (p *Payload) newCallServer(ctx context.Context, h *hosts.Host) *callServer 
 func (s *callServer) noteFiles() (notes model.Problems) {
 	for _, g := range s.grants {
 		for _, text := range g.ListNotes(s.on) {
-			notes = append(notes, model.Problem{ID: g.ID, Note: true, Advice: model.Advice{Message: text}})
+			notes = append(notes, model.Problem{ID: g.ID, Note: true, Message: text})
 		}
 	}
 	return notes

@@ -64,10 +64,11 @@ func (p *Payload) checkDelegated(ctx context.Context) (problems model.Problems) 
 // checkLoad returns the errors of checkDelegated for one load.
 func (p *Payload) checkLoad(ctx context.Context, found *inspection) (problems model.Problems) {
 	if found.Manifest == nil {
-		return append(slices.Clone(found.Problems), model.Problem{Pos: model.Pos{File: p.Path}, Advice: model.Advice{
+		return append(slices.Clone(found.Problems), model.Problem{
+			File:       p.Path,
 			Message:    "with helper_on: controller your machine must load the whole manifest, but it reads a file on the host",
 			Suggestion: "move that file into the project and write a relative path, or move the provision into a manifest of its own",
-		}})
+		})
 	}
 	for _, d := range found.Delegated {
 		problems = append(problems, d.Problems...)
@@ -85,10 +86,11 @@ func (p *Payload) findSharedIdentities() (problems model.Problems) {
 		h := &p.selected[i]
 		for _, d := range p.listDelegated(h) {
 			if owner := owners[d.Identity]; owner != "" && owner != h.Name {
-				problems = append(problems, model.Problem{Pos: d.Pos, ID: d.ID, Property: "identity", Advice: model.Advice{
+				problems = append(problems, model.Problem{
+					Pos: d.Pos, ID: d.ID, Property: "identity",
 					Message:    fmt.Sprintf("%s and %s would both get the identity %q", owner, h.Name, d.Identity),
 					Suggestion: "write identity: ${inventory.name}",
-				}})
+				})
 			}
 			owners[d.Identity] = h.Name
 		}

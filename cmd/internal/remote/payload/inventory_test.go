@@ -3,6 +3,7 @@ package payload
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"testing"
@@ -82,9 +83,7 @@ func TestValuesOfAnotherHost(t *testing.T) {
 				"settle.yaml":       "name: shop\nvars: {token: {secret: true, default: none-yet}}\n" + writes(c.text),
 				"group_vars/db.yml": "zone: the-zone\ntoken: the-token\nansible_password: the-password\nmotd: \"{{ lookup('file', 'text') }}\"\n",
 			}
-			for name, text := range c.more {
-				project[name] = text
-			}
+			maps.Copy(project, c.more)
 			answer := prepareHost(t, openValid(t, project), 0).Answer(wire.Question{Name: c.variable, Hosts: []string{"db1"}})
 			got := cmp.Or(answer.Values[0].YAML+answer.Values[0].Problem, "{}")
 			if !strings.Contains(got, c.want) || listMarked(got) != listMarked(c.want) {

@@ -73,10 +73,11 @@ func (p *Payload) noteAllVariables(h *hosts.Host) model.Problems {
 	if !p.inspector.isAsked(askedName{host: h.Name, isAny: true}) {
 		return nil
 	}
-	return model.Problems{{Pos: model.Pos{File: filepath.Base(p.Path)}, Note: true, Advice: model.Advice{
+	return model.Problems{{
+		File: filepath.Base(p.Path), Note: true,
 		Message:    "the host gets all of its clear variables of the inventory, because the lookup vars or template may depend on what only the host knows, such as a declared fact",
 		Suggestion: "to keep a variable from it, put that into the file of another group or host",
-	}}}
+	}}
 }
 
 // keepOffFilesBehind avoids sending files that only disabled resources look up. The files are still sent if omitting them

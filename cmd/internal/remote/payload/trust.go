@@ -40,10 +40,11 @@ func (p *Payload) noteOtherTokens(h *hosts.Host) model.Problems {
 				continue
 			}
 			if name, fate := p.site.Find(file); fate == site.Sent && p.site.Has(name) {
-				return model.Problems{{Pos: own[0].Pos, ID: own[0].ID, Property: "jwt", Note: true, IsDetail: true, Advice: model.Advice{
+				return model.Problems{{
+					Pos: own[0].Pos, ID: own[0].ID, Property: "jwt", Note: true, IsDetail: true,
 					Message:    "the host also gets " + name + ", and can present the claims of " + p.selected[i].Name + " to the helper",
 					Suggestion: "use one token for all hosts and grant rights by the inventory, or keep each token only on its host",
-				}}}
+				}}
 			}
 		}
 	}
@@ -56,16 +57,18 @@ func (s *callServer) findNewFiles(d *site.Delegated) {
 	names, _ := s.site.ListNew(context.WithoutCancel(s.ctx), s.needs) // after an error, the next run sends nothing
 	s.newFiles = nil
 	for _, name := range names {
-		s.newFiles = append(s.newFiles, model.Problem{Pos: d.Pos, ID: d.ID, Note: true, IsAlert: true, Advice: model.Advice{
+		s.newFiles = append(s.newFiles, model.Problem{
+			Pos: d.Pos, ID: d.ID, Note: true, IsAlert: true,
 			Message:    name + " is new in the project after the helper has run, and the next plan or apply sends it to the hosts",
 			Suggestion: "move it away and let the helper write outside the project, or name it in " + bundle.IgnoreFile,
-		}})
+		})
 	}
 	for _, name := range s.site.ListModified(s.ctx, s.needs, s.began) {
-		s.newFiles = append(s.newFiles, model.Problem{Pos: d.Pos, ID: d.ID, Note: true, Advice: model.Advice{
+		s.newFiles = append(s.newFiles, model.Problem{
+			Pos: d.Pos, ID: d.ID, Note: true,
 			Message:    name + " has changed during this run, and the hosts get that file",
 			Suggestion: "if the helper writes it, move it out of the project, or name it in " + bundle.IgnoreFile,
-		}})
+		})
 	}
 }
 

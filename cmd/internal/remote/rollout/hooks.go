@@ -65,8 +65,8 @@ func (h Hook) describe(status model.Status, reason string) []model.ResourceRepor
 		return nil
 	}
 	return []model.ResourceReport{{
-		Declaration: model.Declaration{ID: runinfo.HookType + "#" + h.Name, Type: runinfo.HookType, Name: h.Name, Pos: h.Pos},
-		Status:      status, Reason: reason, Command: strings.TrimSpace(h.Command),
+		ID: runinfo.HookType + "#" + h.Name, Type: runinfo.HookType, Name: h.Name, Pos: h.Pos,
+		Status: status, Reason: reason, Command: strings.TrimSpace(h.Command),
 	}}
 }
 
@@ -133,9 +133,10 @@ func (r *Run) concludeHooks(ctx context.Context, n int, o *runinfo.HostRun) {
 func (r *Run) skipAfter(d *drain, o *runinfo.HostRun, why string) {
 	d.stays = true
 	if h := r.Hooks.After; h.Command != "" {
-		o.Warnings = append(o.Warnings, model.Problem{Pos: h.Pos, ID: runinfo.HookType + "#" + h.Name, Advice: model.Advice{
+		o.Warnings = append(o.Warnings, model.Problem{
+			Pos: h.Pos, ID: runinfo.HookType + "#" + h.Name,
 			Message: "it has not run, because " + why, Suggestion: "the next apply of all resources that ends well runs it",
-		}})
+		})
 	}
 }
 

@@ -123,7 +123,7 @@ func TestAfterCtrlCTheHostGetsNoAnswer(t *testing.T) {
 func TestTheNextLoginOfARunOfRootNeedsSudo(t *testing.T) {
 	for isRoot, want := range map[bool]string{true: "true", false: ""} {
 		first := hosts.Login{Address: "web1", Next: "ana@"}
-		w := watch{Watched: wire.Watched{IsRoot: isRoot}, logins: []hosts.Login{first}}
+		w := watch{IsRoot: isRoot, logins: []hosts.Login{first}}
 		w.move(first)
 		if got := w.next(); got.Sudo != want || got.User != "ana" {
 			t.Errorf("root is %t: got %+v", isRoot, got)

@@ -69,11 +69,11 @@ func TestAReportNamesTheAdminsFilesAndHasNoImpossibleValue(t *testing.T) {
 }
 
 func TestEndingOfAllHosts(t *testing.T) {
-	good := runinfo.HostRun{Report: model.Report{Undo: &model.UndoReport{}}}
-	away := runinfo.HostRun{Report: model.Report{ExitCode: exit.Later}, Connection: runinfo.Unreachable}
-	undone := runinfo.HostRun{Report: model.Report{ExitCode: exit.Failed, Undo: &model.UndoReport{}}}
-	denied := runinfo.HostRun{Report: model.Report{ExitCode: exit.Denied}}
-	busy := runinfo.HostRun{Report: model.Report{ExitCode: exit.Later, Error: "locked"}}
+	good := runinfo.HostRun{Undo: &model.UndoReport{}}
+	away := runinfo.HostRun{ExitCode: exit.Later, Connection: runinfo.Unreachable}
+	undone := runinfo.HostRun{ExitCode: exit.Failed, Undo: &model.UndoReport{}}
+	denied := runinfo.HostRun{ExitCode: exit.Denied}
+	busy := runinfo.HostRun{ExitCode: exit.Later, Error: "locked"}
 	busy.State.Dir = "/var/lib/settle/shop"
 	for _, c := range []struct {
 		name  string

@@ -69,7 +69,7 @@ func readWords(r *Run, name string) string {
 
 func newResource(id string, status model.Status) model.ResourceReport {
 	kind, _, _ := strings.Cut(id, "#")
-	return model.ResourceReport{Declaration: model.Declaration{ID: id, Type: kind}, Status: status}
+	return model.ResourceReport{ID: id, Type: kind, Status: status}
 }
 
 func newReport(mode string, code int, resources ...model.ResourceReport) model.Report {

@@ -224,9 +224,10 @@ func (g *Guest) Finish(report *model.Report) {
 		kept = g.site.Kept
 	}
 	if len(kept) > 0 {
-		report.Warnings = append(report.Warnings, model.Problem{Pos: model.Pos{File: g.Site.Manifest}, Note: true, Advice: model.Advice{
+		report.Warnings = append(report.Warnings, model.Problem{
+			File: g.Site.Manifest, Note: true,
 			Message: "files that the host had in the manifest's directory were in the way of the project, and are now " + model.ListPaths(kept),
-		}})
+		})
 	}
 	g.repeatMasks()
 	if g.login.finish(report, g.signals.Err() != nil) {

@@ -211,7 +211,7 @@ func (l *Login) finish(report *model.Report, isSignalled bool) bool {
 		l.place().remove()
 	}
 	for _, note := range l.notes {
-		report.Warnings = append(report.Warnings, model.Problem{ID: model.CheckLogin, Note: true, Advice: model.Advice{Message: note}})
+		report.Warnings = append(report.Warnings, model.Problem{ID: model.CheckLogin, Note: true, Message: note})
 	}
 	return true
 }

@@ -56,10 +56,11 @@ func searchUndecided(includes []model.Value) (found []Delegated) {
 		pattern, isLocal := Local(include.Text)
 		files, _ := filepath.Glob(pattern) // the host reports a bad pattern
 		if isLocal && slices.ContainsFunc(files, func(file string) bool { return declaresDelegation(bounded.ReadSmall(file, manifests.MaxSize)) }) {
-			problem := model.Problem{Pos: include.Pos, Property: "include", Advice: model.Advice{
+			problem := model.Problem{
+				Pos: include.Pos, Property: "include",
 				Message:    "with helper_on: controller your machine must decide this include, but it depends on a host's facts or environment",
 				Suggestion: "use inventory.name, inventory.groups or a variable from the file of hosts",
-			}}
+			}
 			found = append(found, Delegated{Delegation: &model.Delegation{Problems: model.Problems{problem}}, IsOff: true})
 		}
 	}
@@ -85,10 +86,11 @@ func (s *Site) FindLeaks(all []Delegated, entries []bundle.Entry) (problems mode
 				continue
 			}
 			name, _ := within(s.Dir, entries[at].Path(s.Dir))
-			problems = append(problems, model.Problem{Pos: d.Pos, ID: d.ID, Property: "helper_on", Advice: model.Advice{
+			problems = append(problems, model.Problem{
+				Pos: d.Pos, ID: d.ID, Property: "helper_on",
 				Message:    "the hosts would get " + name + ", which has to stay on the controller",
 				Suggestion: "keep the helper and its keys outside the project, or name their directory in " + bundle.IgnoreFile,
-			}})
+			})
 		}
 	}
 	return problems

@@ -91,7 +91,7 @@ type inspector struct {
 // Inspect loads a manifest using only files that may be sent to a host, and records which files it needs. It also returns
 // the modified Source that it loaded.
 func (s *Site) Inspect(ctx context.Context, src manifests.Source) (*Inspection, manifests.Source, error) {
-	i := &inspector{Site: s, files: src.Inputs, Inspection: Inspection{Texts: [][]byte{src.Bytes}, Needs: Needs{Named: []string{src.Identity}}}}
+	i := &inspector{Site: s, files: src.Inputs, Texts: [][]byte{src.Bytes}, Named: []string{src.Identity}}
 	src.Dir, src.Identity = elsewhere+src.Dir, elsewhere+src.Identity
 	src.Include, src.List, src.Follow, src.Peek = i.read, i.list, i.follow, i.peek
 	result, bodies, err := ReadPaths(ctx, src)

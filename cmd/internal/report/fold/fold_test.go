@@ -13,8 +13,8 @@ type report = model.ResourceReport
 func part(id string, action model.Action, causes ...model.Cause) report {
 	ref, _ := model.ParseRef(id)
 	return report{
-		Declaration: model.Declaration{ID: id, Type: ref.Type, Name: ref.Name},
-		Status:      model.Changed, Action: action, Causes: causes,
+		ID: id, Type: ref.Type, Name: ref.Name,
+		Status: model.Changed, Action: action, Causes: causes,
 		Brief: model.Brief{Role: model.RoleInstance{ID: "site#a"}},
 	}
 }

@@ -10,7 +10,7 @@ func TestABackupIsNamedOnce(t *testing.T) {
 	t.Parallel()
 	row := func(kind string, status model.Status, note string) model.ResourceReport {
 		var r model.ResourceReport
-		r.Type, r.Status, r.Warnings = kind, status, []model.Problem{{Advice: model.Advice{Message: note}}}
+		r.Type, r.Status, r.Warnings = kind, status, []model.Problem{{Message: note}}
 		return r
 	}
 	named := row("exec", model.Changed, "run settle restore r1 /srv/out")

@@ -13,8 +13,10 @@ func TestMarkdownIsCutOnlyNearItsLimit(t *testing.T) {
 	for files, wantCut := range map[int]bool{50: false, 100: true} {
 		r := model.Report{Mode: "plan"}
 		for n := range files {
-			o := model.ResourceReport{Status: model.WouldRun, Diff: strings.Repeat("+a line\n", 120)}
-			o.ID = fmt.Sprint("file#f", n)
+			o := model.ResourceReport{
+				Status: model.WouldRun, Diff: strings.Repeat("+a line\n", 120),
+				ID: fmt.Sprint("file#f", n),
+			}
 			r.Resources = append(r.Resources, o)
 		}
 		text := string(render.Markdown([]model.Report{r}, render.Options{}))

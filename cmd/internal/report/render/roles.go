@@ -191,7 +191,7 @@ func (p *pageRun) foldRoles(counted *countedRows) {
 func (p *pageRun) newRole(r *model.Report, role *fold.Role) pageResource {
 	line := roleRow(r, role)
 	ref, _ := model.ParseRef(line.id)
-	x := pageResource{style: style{Marker: line.symbol, Tone: tones[line.symbol], Word: line.status}, Type: ref.Type, Name: ref.Name, Reason: line.note}
+	x := pageResource{Marker: line.symbol, Tone: tones[line.symbol], Word: line.status, Type: ref.Type, Name: ref.Name, Reason: line.note}
 	for _, n := range role.Members() {
 		x.Members = append(x.Members, p.Resources[n])
 	}

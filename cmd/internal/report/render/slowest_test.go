@@ -26,8 +26,10 @@ func TestSlowestResources(t *testing.T) {
 	} {
 		r := model.Report{Mode: "apply", Host: "web1", DurationMS: c.runMS}
 		for i, ms := range c.times {
-			o := model.ResourceReport{Status: model.Stable, CheckMS: ms[0], DurationMS: ms[1]}
-			o.ID = "exec#" + string(rune('a'+i))
+			o := model.ResourceReport{
+				Status: model.Stable, CheckMS: ms[0], DurationMS: ms[1],
+				ID: "exec#" + string(rune('a'+i)),
+			}
 			r.Resources = append(r.Resources, o)
 		}
 		opts := render.Options{Verbose: c.isVerbose}

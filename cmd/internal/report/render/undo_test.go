@@ -17,7 +17,7 @@ func undoReports() []model.Report {
 	const earlier = "20260101T030405Z-aaaaaa"
 	conf, migrate := outcome("file#/etc/shop.conf", 4, model.Changed, "content differs"), outcome("exec#migrate", 5, model.Changed, "")
 	reload := outcome("exec#reload", 6, model.Failed, "exit 1")
-	reload.Output, reload.Warnings = "no such process\n", model.Problems{{Advice: model.Advice{Message: "the refresh stays owed"}, Note: true}}
+	reload.Output, reload.Warnings = "no such process\n", model.Problems{{Message: "the refresh stays owed", Note: true}}
 	at := model.Pos{File: "site.yaml", Line: 2, Column: 3}
 	undone := report("apply", 1, []model.ResourceReport{conf, migrate})
 	undone.Checks = []model.CheckReport{
@@ -73,7 +73,7 @@ func TestChecksAndUndoSurviveJSON(t *testing.T) {
 
 func TestChecksAndUndoAreEscaped(t *testing.T) {
 	r := hostileReport()
-	r.Checks = []model.CheckReport{{ID: hostile, Pos: model.Pos{File: hostile}, Status: model.CheckFailed, AfterUndo: model.CheckFailed, Reason: hostile}, {Status: hostile}}
+	r.Checks = []model.CheckReport{{ID: hostile, File: hostile, Status: model.CheckFailed, AfterUndo: model.CheckFailed, Reason: hostile}, {Status: hostile}}
 	r.Undo = &model.UndoReport{Run: hostile + "x", Worse: []string{hostile}, Resources: r.Resources, Stayed: []model.Stayed{{ID: hostile, Reason: hostile}}, Secrets: []string{hostile}}
 	r.Held = &model.Held{Run: hostile, Resources: []string{hostile}}
 	for _, format := range Formats {

@@ -20,7 +20,7 @@ func newRun() *Run {
 		Manifest: Manifest{Name: "shop", Path: "/sites/shop/settle.yaml"},
 		State:    State{LastPath: "/pulled/settle.yaml"},
 		Host:     Host{Name: "web1", IsOverSSH: true, IsListed: true, FindMachine: func(string) (bool, []string) { return false, nil }},
-		Commit:   &Commit{Checkout: model.Checkout{Commit: "new"}, Has: answer(model.Yes), HasCopy: func(model.Authorship) bool { return false }},
+		Commit:   &Commit{Commit: "new", Has: answer(model.Yes), HasCopy: func(model.Authorship) bool { return false }},
 		Visit:    Visit{Names: []string{"web1"}, Applied: Applied{Commit: "old"}, File: "settle.yaml", Path: "/pulled/settle.yaml"},
 
 		CountPruned: func() int { return 0 },

@@ -117,10 +117,11 @@ func TestWhichCommitAHostRemembersAfterAnUndo(t *testing.T) {
 func TestAVisitOfAReleaseOpensWhole(t *testing.T) {
 	const stored = `{"names":["web1"],"commit":"c","by":"ana@laptop","at":"2026-05-19T00:00:00Z","edition":3,"file":"settle.yaml",` +
 		`"authorship":{"sum":"s","committed":1},"pulled":true}`
-	want := Visit{Names: []string{"web1"}, File: "settle.yaml", Edition: 3, Applied: Applied{
+	want := Visit{
+		Names: []string{"web1"}, File: "settle.yaml", Edition: 3,
 		Commit: "c", By: "ana@laptop", At: time.Date(2026, time.May, 19, 0, 0, 0, 0, time.UTC),
 		Authorship: model.Authorship{Sum: "s", Committed: 1}, IsPulled: true,
-	}}
+	}
 	if got := DecodeVisit([]byte(stored)); !reflect.DeepEqual(got, want) {
 		t.Errorf("got %+v", got)
 	}

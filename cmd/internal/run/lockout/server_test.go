@@ -57,7 +57,7 @@ var (
 	anaAndBen = listAdmins("ana ben")
 
 	service = model.Resource{
-		Ref:     model.Ref{Type: "service", Name: "ssh"},
+		Type: "service", Name: "ssh",
 		Objects: model.Objects{Claims: []model.Claim{{Object: model.UnitObject("ssh.service")}}},
 	}
 )
@@ -109,7 +109,7 @@ func (s *server) load() *scope.Project {
 			return []model.Sign{{ID: model.CheckPort, Err: s.port, IsFinal: true}}
 		},
 	}
-	nginx := model.Resource{Ref: model.Ref{Type: "service", Name: "nginx"}}
+	nginx := model.Resource{Type: "service", Name: "nginx"}
 	return &scope.Project{
 		Loaded:   &project.Loaded{Whole: &model.Manifest{Access: s.list, Resources: []model.Resource{service, nginx}}, Types: []model.Type{sshd}},
 		Manifest: &model.Manifest{}, Store: s.state,
@@ -224,7 +224,7 @@ func (s *server) act(p *lockout.Policy, r model.Resource, changes ...undo.Change
 
 func (s *server) write(p *lockout.Policy, changes ...undo.Change) {
 	s.t.Helper()
-	s.act(p, model.Resource{Ref: model.Ref{Type: "file", Name: "it"}}, changes...)
+	s.act(p, model.Resource{Type: "file", Name: "it"}, changes...)
 }
 
 // change starts a run whose change leaves some accounts admitted.

@@ -113,7 +113,7 @@ func readClaims(text []byte) iter.Seq[*model.Claim] {
 		for rest := strings.Split(list, "\x00")[1:]; len(rest) >= 3 && rest[0] != ""; rest = rest[3:] {
 			roleAndKind, part, name := rest[0], rest[1], rest[2]
 			if !yield(&model.Claim{
-				Object: model.Object{Kind: roleAndKind[1:], Name: name}, Part: part,
+				Kind: roleAndKind[1:], Name: name, Part: part,
 				Relation: model.ClaimKind(roleAndKind[0] - '0'),
 			}) {
 				return

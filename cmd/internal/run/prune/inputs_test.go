@@ -147,7 +147,7 @@ func beside(resources ...model.Resource) change {
 
 func resource(id string, claims ...model.Claim) model.Resource {
 	ref, _ := model.ParseRef(id)
-	return model.Resource{Ref: ref, Pos: model.Pos{File: id}, Spec: spec{}, Objects: model.Objects{Claims: claims}}
+	return model.Resource{Ref: ref, File: id, Spec: spec{}, Objects: model.Objects{Claims: claims}}
 }
 
 func claim(role model.ClaimKind, o model.Object, part string) model.Claim {

@@ -51,7 +51,7 @@ func trace(how model.TraceKind, o model.Object, proof string) model.Trace {
 }
 
 func result(status model.Status, list traces) *model.Result {
-	return &model.Result{Status: status, Findings: model.Findings{Traces: list}}
+	return &model.Result{Status: status, Traces: list}
 }
 
 func removal(id string) model.Resource {

@@ -117,14 +117,14 @@ func (s *Schedule) addLeftover(l *prune.Leftover, taken map[string]bool) {
 		id += " (" + removalSuffix(l) + ")"
 	}
 	ref := takeName(id, removalSuffix(l), taken)
-	s.addNode(KindRemoval, r, model.Resource{Ref: ref, Spec: l.Spec, Policy: model.Policy{Tries: 1}})
+	s.addNode(KindRemoval, r, model.Resource{Ref: ref, Spec: l.Spec, Tries: 1})
 }
 
 func (s *Schedule) addAccountExpiry(l removedUser, taken map[string]bool) {
 	ref := takeName(l.account.ID+" (login)", l.account.Name, taken)
 	r := &Removal{Orphan: l.account, ExpiresAccount: true}
 	s.closingOf[l.account.Object] = r
-	s.addNode(KindAccountExpiry, r, model.Resource{Ref: ref, Spec: l.closing, Policy: model.Policy{Tries: 1}})
+	s.addNode(KindAccountExpiry, r, model.Resource{Ref: ref, Spec: l.closing, Tries: 1})
 }
 
 func (s *Schedule) addPurge(n int, taken map[string]bool) {
@@ -132,12 +132,8 @@ func (s *Schedule) addPurge(n int, taken map[string]bool) {
 	ref := takeName(dir.ID(), "purge", taken)
 	s.addNode(KindPurge, &Removal{Dir: n}, model.Resource{
 		Ref: ref, Spec: dir.Purge(), Path: &model.Path{Purge: dir.Purge()},
-		Edges: model.Edges{
-			Upstream: []model.Edge{{On: n, By: model.ByObject}}, Subscribers: slices.Clone(dir.Subscribers),
-		},
-		Policy: model.Policy{
-			Tries: dir.Tries, TrySleep: dir.TrySleep, IgnoreFailure: dir.IgnoreFailure, Sensitive: dir.Sensitive,
-		},
+		Upstream: []model.Edge{{On: n, By: model.ByObject}}, Subscribers: slices.Clone(dir.Subscribers),
+		Tries: dir.Tries, TrySleep: dir.TrySleep, IgnoreFailure: dir.IgnoreFailure, Sensitive: dir.Sensitive,
 	})
 }
 

@@ -36,8 +36,8 @@ func TestANoteHidesTheSecretsThatAreKnownByNow(t *testing.T) {
 	run.Note("a hunter2", "b hunter2")
 	run.Alert("c hunter2", "")
 	want := model.Problems{
-		{Advice: model.Advice{Message: "a ***", Suggestion: "b ***"}, Note: true},
-		{Advice: model.Advice{Message: "c ***"}, Note: true, IsAlert: true},
+		{Message: "a ***", Suggestion: "b ***", Note: true},
+		{Message: "c ***", Note: true, IsAlert: true},
 	}
 	if got := run.Report().Warnings; !slices.Equal(got, want) {
 		t.Errorf("got %+v, want %+v", got, want)

@@ -18,7 +18,7 @@ type unmetList struct {
 func (r *Run) AddUnmet(id string, pos model.Pos, text string) {
 	r.unmet.mu.Lock()
 	defer r.unmet.mu.Unlock()
-	r.unmet.items = append(r.unmet.items, model.Problem{Pos: pos, ID: id, Advice: model.Advice{Message: text}})
+	r.unmet.items = append(r.unmet.items, model.Problem{Pos: pos, ID: id, Message: text})
 }
 
 // ListUnmet returns the differences that AddUnmet has recorded. They are not redacted.

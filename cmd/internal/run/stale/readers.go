@@ -38,7 +38,7 @@ func NewReaders(m *model.Manifest) *Readers {
 		for _, read := range r.Objects.Reads {
 			in := read.Input
 			if in == nil {
-				in = &fileset.Input{Pattern: fileset.Pattern{Base: read.Path}}
+				in = &fileset.Input{Base: read.Path}
 			}
 			key := fmt.Sprintf("%q %q %q", in.Pattern, in.Exclude, in.ExcludeInDir)
 			if read.By == model.ByObject || isListed[key] {

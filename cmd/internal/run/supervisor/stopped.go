@@ -95,7 +95,7 @@ func (s *Supervisor) startIfStopped(ctx context.Context, service *model.Resource
 	}
 	step := model.Resource{
 		Ref: service.Ref, Spec: reverser.Return(model.Return{ID: id, UndoTarget: started}),
-		Policy: model.Policy{Tries: 1},
+		Tries: 1,
 	}
 	result := runAlone(ctx, step, engine.Apply)
 	s.judge.Expire()
@@ -118,7 +118,7 @@ func (s *Supervisor) findPendingWork(ctx context.Context, skipped []*model.Resou
 		if !schedule.RunsScript(r) {
 			continue
 		}
-		alone := model.Resource{Ref: r.Ref, Guards: r.Guards, Spec: r.Spec, Policy: model.Policy{Tries: 1}}
+		alone := model.Resource{Ref: r.Ref, Guards: r.Guards, Spec: r.Spec, Tries: 1}
 		result := runAlone(ctx, alone, preview)
 		if result.Reversal != nil && result.Reversal.Remainder != "" {
 			return r.ID() + " has work left: " + result.Reversal.Remainder

@@ -65,7 +65,7 @@ func adviseOnPattern(r *model.Resource, ids []string) string {
 }
 
 func newProblem(r *model.Resource, message, suggestion string) model.Problem {
-	return model.Problem{Pos: r.Pos, ID: r.ID(), Property: "require", Advice: model.Advice{Message: message, Suggestion: suggestion}}
+	return model.Problem{Pos: r.Pos, ID: r.ID(), Property: "require", Message: message, Suggestion: suggestion}
 }
 
 // findSwapsInSelections returns a problem for each selected command whose `require` runs against the listed order.

@@ -38,7 +38,7 @@ var causes = []struct {
 func hideCheck(m *model.Manifest) {
 	m.Checks = m.Checks[1:]
 	m.Order = append(m.Order, len(m.Resources))
-	m.Resources = append(m.Resources, model.Resource{Ref: model.Ref{Type: "role", Name: "main"}, Spec: &model.Waiting{Decides: true}})
+	m.Resources = append(m.Resources, model.Resource{Type: "role", Name: "main", Spec: &model.Waiting{Decides: true}})
 }
 
 var bySite = undo.Order{IsAutomatic: true, Worse: []string{"check:site"}}

@@ -77,10 +77,11 @@ func NoteBlocked(resources []model.Resource, results []model.Result) []model.Pro
 		return nil
 	}
 	blocked := selectRelated(reversible, blocking, edges)
-	return []model.Problem{{Note: true, Advice: model.Advice{
+	return []model.Problem{{
+		Note:       true,
 		Message:    "the undo of " + model.ListPaths(blocked) + " would not run, because there is no undo for " + model.ListPaths(blocking),
 		Suggestion: "add undo: skip to a command that only builds or tests",
-	}}}
+	}}
 }
 
 // classifyUndo reports whether a planned `exec` has an `undo` command, or cannot be rolled back.

@@ -15,7 +15,7 @@ func (c *choice) newManifest(nodes []node, creations []*model.Creation) *model.M
 		it := c.record.items[node.item]
 		ref, _ := model.ParseRef(it.ID)
 		// IgnoreFailure keeps a failure from blocking other steps. Removal makes the step run alone and receive no refresh.
-		r := model.Resource{Ref: ref, Removal: !it.isRefresh(), Policy: model.Policy{Tries: 1, IgnoreFailure: true}}
+		r := model.Resource{Ref: ref, Removal: !it.isRefresh(), Tries: 1, IgnoreFailure: true}
 		r.Sensitive = it.HasSecret || c.hides(node.item)
 		subject := it.UndoTarget
 		if it.runsProgram() {

@@ -23,8 +23,10 @@ func (c *Recorder) WatchUnits(ctx context.Context, walked *model.Manifest) error
 		if err != nil || !started.IsAbsent || started.Sum == "" { // the service resource reports service manager errors
 			continue
 		}
-		watched := model.Result{Status: statusWatched}
-		watched.Reversal = &model.Reversal{Targets: subjects}
+		watched := model.Result{
+			Status:   statusWatched,
+			Reversal: &model.Reversal{Targets: subjects},
+		}
 		if _, err := c.BeginStep(ctx, walked, n, &watched); err != nil {
 			return err
 		}

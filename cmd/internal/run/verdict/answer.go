@@ -28,8 +28,8 @@ type Answer struct {
 // NewBuiltinAnswer converts the result of a built-in health check to an Answer.
 func NewBuiltinAnswer(ctx context.Context, s model.Sign) Answer {
 	a := Answer{
-		Check: model.Check{ID: s.ID, Patience: model.DefaultPatience, Undoes: true},
-		Err:   s.Err, IsAsked: ctx.Err() == nil, IsSign: true, IsYoung: s.IsYoung, Account: s.Account, Started: s.Started,
+		ID: s.ID, Patience: model.DefaultPatience, Undoes: true,
+		Err: s.Err, IsAsked: ctx.Err() == nil, IsSign: true, IsYoung: s.IsYoung, Account: s.Account, Started: s.Started,
 	}
 	if s.IsFinal {
 		a.Patience = 0

@@ -90,7 +90,7 @@ func (w *Walk) readLogin(ctx context.Context, l *prune.Leftover) model.LoginStat
 	}
 	ask := model.Ask{
 		ID: l.ID, Purpose: model.ForFinalState,
-		CheckMode: model.CheckMode{Preview: w.isPlan, SkipGuards: w.opts.Engine.SkipGuards},
+		Preview: w.isPlan, SkipGuards: w.opts.Engine.SkipGuards,
 	}
 	ask.Owner = func(o model.Object) string { return w.Schedule.FindOwner(o, "", false) }
 	d, _ := probe(ctx, spec, ask) // only root can read the accounts, and only root can have changed them

@@ -174,7 +174,7 @@ func (t *nodeRun) checkEarly(ctx context.Context, purge *removal) *nodeRun {
 	node.Index = purge.scheduled.Index
 	node.ID = purge.resource.ID()
 	node.Stray = nil
-	node.Ask = model.Ask{ID: node.ID, Purpose: model.ForProbe, CheckMode: model.CheckMode{RemembersState: true}}
+	node.Ask = model.Ask{ID: node.ID, Purpose: model.ForProbe, RemembersState: true}
 	purge.prepare(ctx, &node)
 	checked, rest := t.walk.opts.Engine.Act(ctx, node)
 	return &nodeRun{walk: t.walk, node: node, checked: checked, rest: rest, stage: model.Stage{RemembersState: true}}

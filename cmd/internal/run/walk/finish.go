@@ -153,7 +153,7 @@ func (w *Walk) checkGone(ctx context.Context, item *remainingOrphan) bool {
 		return false
 	}
 	d, err := probe(ctx, l.Spec, model.Ask{
-		ID: l.ID, Purpose: model.ForFinalState, CheckMode: model.CheckMode{SkipGuards: w.opts.Engine.SkipGuards},
+		ID: l.ID, Purpose: model.ForFinalState, SkipGuards: w.opts.Engine.SkipGuards,
 	})
 	if err != nil {
 		return false

@@ -96,7 +96,7 @@ func nameFound(l *prune.Leftover) string {
 func (w *Walk) adviseRemoval(ctx context.Context, l *prune.Leftover, packages []model.Object) string {
 	ref, properties := w.pruning.records.DeclareAbsent(l)
 	// Errors only affect the advice.
-	user, _, _ := w.findUsers(ctx, model.Ask{CheckMode: model.CheckMode{SkipGuards: w.opts.Engine.SkipGuards}}, l)
+	user, _, _ := w.findUsers(ctx, model.Ask{SkipGuards: w.opts.Engine.SkipGuards}, l)
 	switch {
 	case l.Stay.Why != prune.NotCreated: // something still needs the object
 		return l.Stay.Text

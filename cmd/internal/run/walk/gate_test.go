@@ -24,7 +24,7 @@ func TestAnUndoneRemovalOfARuleForSSHIsNotToBeForced(t *testing.T) {
 		{"another change was undone", access, true, "file#other", objection},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			says := model.Decision{Prospects: model.Prospects{Keep: objection}}
+			says := model.Decision{Keep: objection}
 			says.KeepsGate = c.keepsGate
 			s := situation{
 				declared:   []declared{{id: "file#motd"}},

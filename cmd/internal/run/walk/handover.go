@@ -114,7 +114,7 @@ func (h *handover) finish(ctx context.Context) {
 	var said model.Result
 	h.resume(ctx, false, &said)
 	for _, warning := range said.Warnings() {
-		w.Notes = append(w.Notes, model.Problem{Advice: model.Advice{Message: warning}})
+		w.Notes = append(w.Notes, model.Problem{Message: warning})
 	}
 	for _, note := range said.Notes() {
 		w.noteRun(note, "")

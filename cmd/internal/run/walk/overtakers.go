@@ -172,7 +172,7 @@ func (w *Walk) reliesOnAbsence(ctx context.Context, n int) bool {
 		return true
 	}
 	d, err := w.probeDeclared(ctx, n, model.Ask{
-		ID: w.node(n).ID(), CheckMode: model.CheckMode{Preview: true, SkipGuards: true},
+		ID: w.node(n).ID(), Preview: true, SkipGuards: true,
 		Planned: model.PlannedChanges{Early: true},
 	})
 	return err == nil && d.Action == model.ActionRemove

@@ -51,8 +51,8 @@ func (w *Walk) askAfter(n int, o *model.Result) model.Ask {
 func (r *removal) askBefore(asking model.Ask) model.Ask {
 	return model.Ask{
 		ID: r.resource.ID(), NeedsReversal: r.walk.run.NeedsReversal(),
-		CheckMode: model.CheckMode{Preview: true, SkipGuards: asking.SkipGuards},
-		Lookups:   model.Lookups{Owner: asking.Owner},
+		Preview: true, SkipGuards: asking.SkipGuards,
+		Owner: asking.Owner,
 	}
 }
 

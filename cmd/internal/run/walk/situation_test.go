@@ -219,7 +219,7 @@ func orderManifest(m *model.Manifest) {
 }
 
 func (d *declared) makeResource() model.Resource {
-	r := model.Resource{Spec: d, Policy: model.Policy{Tries: 1}}
+	r := model.Resource{Spec: d, Tries: 1}
 	r.Ref, _ = model.ParseRef(d.id)
 	object := d.m.findObject(d.id, d.path)
 	if object.Kind != "" {
@@ -383,7 +383,7 @@ var (
 	oldFile     = departed{id: "file#old"}
 	leaver      = departed{id: "user#ann"}
 	failing     = declared{id: "exec#backup", fails: true}
-	stopsOld    = model.Decision{Prospects: model.Prospects{Stops: []model.Object{model.UnitObject("apache")}}}
+	stopsOld    = model.Decision{Stops: []model.Object{model.UnitObject("apache")}}
 	oldDaemon   = departed{id: "service#apache", says: stopsOld}
 	independent = model.About{Independent: true}
 	isGoneFile  = departed{id: "file#gone", isGone: true}

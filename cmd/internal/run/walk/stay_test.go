@@ -39,7 +39,7 @@ func TestARemovalActs(t *testing.T) {
 }
 
 func TestAnObjectStays(t *testing.T) {
-	edited := model.Decision{Prospects: model.Prospects{Keep: "it was changed"}}
+	edited := model.Decision{Keep: "it was changed"}
 	script := declared{id: "exec#job", edit: uses("/srv/old")}
 	check(t, []situation{{
 		name:     "its type keeps a file that someone has edited",
@@ -251,7 +251,7 @@ func TestARemovalWaits(t *testing.T) {
 }
 
 func TestAPlanIsUnsureOfARemoval(t *testing.T) {
-	mayFail := model.Decision{Prospects: model.Prospects{MayFail: true}}
+	mayFail := model.Decision{MayFail: true}
 	check(t, []situation{{
 		name:     "the index may lack the new package",
 		declared: []declared{{id: "package#new", isDue: true, says: mayFail, about: independent}},

@@ -60,9 +60,9 @@ func (g *gateReturn) Check(ctx context.Context, ask model.Ask) (model.Decision, 
 	case program == "":
 		warnings = g.judgeKeys(ctx, caller)
 		if warnings != nil && !g.ret.IsForced {
-			return model.Decision{Prospects: model.Prospects{
+			return model.Decision{
 				Keep: caller + " runs settle, and would lose a key; undo --force takes it all the same",
-			}}, nil
+			}, nil
 		}
 	case program == "sshd":
 		isNeeded, warnings = g.judgeSSHD(caller, groups)
@@ -70,7 +70,7 @@ func (g *gateReturn) Check(ctx context.Context, ask model.Ask) (model.Decision, 
 		isNeeded, warnings = g.judgeSudo(ctx, caller, groups)
 	}
 	if isNeeded {
-		return model.Decision{Prospects: model.Prospects{Keep: ExplainLockOut(caller)}}, nil
+		return model.Decision{Keep: ExplainLockOut(caller)}, nil
 	}
 	d.Warn(warnings...)
 	return d, nil
@@ -113,7 +113,7 @@ func (g *gateReturn) judgeSSHD(caller string, groups []string) (isNeeded bool, w
 	admits := func(p sshd.Overlay, groups []string) bool {
 		return p.Read(dir+"/sshd_config", dir).ResolveClient(findClient()).Judge(caller, groups).Excludes == ""
 	}
-	for _, key := range strings.Fields("Port ListenAddress AddressFamily PermitRootLogin PasswordAuthentication PubkeyAuthentication AuthenticationMethods AuthorizedKeysFile AuthorizedKeysCommand TrustedUserCAKeys") {
+	for key := range strings.FieldsSeq("Port ListenAddress AddressFamily PermitRootLogin PasswordAuthentication PubkeyAuthentication AuthenticationMethods AuthorizedKeysFile AuthorizedKeysCommand TrustedUserCAKeys") {
 		if changes(key) {
 			warnings = append(warnings, fmt.Sprintf("%s changes %s, so your next login may fail; try one before you log out", g.ret.Name, key))
 		}

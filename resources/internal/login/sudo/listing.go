@@ -45,7 +45,7 @@ func (l Listing) Grant() Grant {
 		return GrantUnknown
 	}
 	isFree := strings.Contains(rules, "NOPASSWD:")
-	for _, rule := range strings.Split(strings.Join(strings.Fields(rules), " "), " (") {
+	for rule := range strings.SplitSeq(strings.Join(strings.Fields(rules), " "), " (") {
 		if _, commands, _ := strings.Cut(rule, ")"); allCommands().MatchString(commands) {
 			isFree = strings.Contains(commands, "NOPASSWD:")
 		}

@@ -136,7 +136,7 @@ func (r *reader) includeChoice(u *Unit, t *Task, name string) (tasks []*Task) {
 		}
 	}
 	message := &yaml.Node{Kind: yaml.ScalarNode, Value: "there is no file " + name}
-	other := &Task{Pos: t.Pos, Name: "no tasks for this host", Module: "fail", Arguments: []Pair{{"msg", message}}, Context: Context{Vars: t.Vars}}
+	other := &Task{Pos: t.Pos, Name: "no tasks for this host", Module: "fail", Arguments: []Pair{{"msg", message}}, Vars: t.Vars}
 	other.When = append(slices.Clip(t.When), fmt.Sprintf("%s not in [%s]", asString(chooser), strings.Join(choices, ", ")))
 	return append([]*Task{other}, tasks...)
 }

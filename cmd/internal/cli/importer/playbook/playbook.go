@@ -147,7 +147,7 @@ func (r *reader) checkNamedConfigs() {
 }
 
 func (r *reader) refuse(pos model.Pos, message, suggestion string) {
-	p := model.Problem{Pos: pos, Advice: model.Advice{Message: message, Suggestion: suggestion}}
+	p := model.Problem{Pos: pos, Message: message, Suggestion: suggestion}
 	if !slices.Contains(r.problems, p) {
 		r.problems = append(r.problems, p)
 	}

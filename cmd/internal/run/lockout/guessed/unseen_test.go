@@ -42,8 +42,10 @@ func TestWhichRunMightNotNoticeALockOut(t *testing.T) {
 }
 
 func plan(id, path string, action model.Action) model.Result {
-	o := model.Result{ID: id, Status: model.WouldRun, Action: action}
-	o.Reversal = &model.Reversal{Targets: []model.UndoTarget{{Object: model.PathObject(path)}}}
+	o := model.Result{
+		ID: id, Status: model.WouldRun, Action: action,
+		Reversal: &model.Reversal{Targets: []model.UndoTarget{{Object: model.PathObject(path)}}},
+	}
 	return o
 }
 
@@ -115,7 +117,7 @@ func TestWhichResourcesARunThatSeesLessPlans(t *testing.T) {
 	whole := &model.Manifest{}
 	for _, path := range []string{pam, sudoers, "/etc/motd"} {
 		whole.Resources = append(whole.Resources, model.Resource{
-			Ref:     model.Ref{Type: "file", Name: path},
+			Type: "file", Name: path,
 			Objects: model.Objects{Claims: []model.Claim{{Object: model.PathObject(path)}}},
 		})
 	}

@@ -9,7 +9,7 @@ import (
 )
 
 func makeGate(kind, name string) model.UndoTarget {
-	return model.UndoTarget{Object: model.Object{Kind: kind, Name: name}, IsGate: true}
+	return model.UndoTarget{Kind: kind, Name: name, IsGate: true}
 }
 
 func TestTheLayerOfAnObject(t *testing.T) {

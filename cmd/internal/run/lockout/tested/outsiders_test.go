@@ -83,7 +83,7 @@ func runSites(sites []string) string {
 	for _, text := range sites {
 		if returned, isUndo := strings.CutPrefix(text, "undo "); isUndo {
 			name, key, _ := strings.Cut(returned, ":")
-			memory.AddReturned([]undo.Reentry{{Reentry: model.Reentry{Account: name, Key: key}, Closure: undo.Closure{IDs: []string{"user#" + name}}}})
+			memory.AddReturned([]undo.Reentry{{Account: name, Key: key, IDs: []string{"user#" + name}}})
 			earlier.machine = append(earlier.machine, returned)
 			continue
 		}
