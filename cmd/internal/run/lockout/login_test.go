@@ -27,7 +27,8 @@ func (l *login) note(call string, result error) error {
 }
 
 func (l *login) Prove(context.Context, lockout.LoginQuery) error { return l.note("prove", l.unproven) }
-func (l *login) Guard(context.Context) error                     { return l.note("guard", l.unguarded) }
+
+func (l *login) Guard(context.Context) error { return l.note("guard", l.unguarded) }
 
 func (l *login) Confirm(_ context.Context, q lockout.LoginQuery) error {
 	if l.isGone && q.IsFinal {

@@ -46,7 +46,7 @@ type change struct {
 func (c *change) subject() model.UndoTarget {
 	ref, _ := model.ParseRef(cmp.Or(c.object, c.id))
 	return model.UndoTarget{
-		Kind: ref.Type, Name: ref.Name, Part: c.part, Reverser: "table",
+		Object: model.Object{Kind: ref.Type, Name: ref.Name}, Part: c.part, Reverser: "table",
 		Account: c.account, IsGate: c.isGate, HasSecret: c.hasSecret,
 	}
 }
@@ -135,7 +135,7 @@ func (r *restorer) Check(_ context.Context, ask model.Ask) (model.Decision, erro
 	case r.what.Part == model.PartRefresh:
 		return model.Decision{Act: ask.Refresh.Due != model.No, Reason: "refreshed"}, nil
 	case name == r.machine.keeps:
-		return model.Decision{Keep: "it holds data"}, nil
+		return model.Decision{Prospects: model.Prospects{Keep: "it holds data"}}, nil
 	}
 	return model.Decision{Act: r.machine.values[name] != string(r.what.Former.State)}, nil
 }
@@ -218,11 +218,9 @@ func declare(hash string, changes []change) *model.Manifest {
 
 // check returns the result of a change before it acts.
 func (c *change) check() model.Result {
-	o := model.Result{
-		ID: c.id, Status: model.WouldRun, Pending: true, Change: model.Change{DiffSum: c.from + ">" + c.to},
-		Diff:     "--- a\n+++ b\n@@ -1 +1 @@\n-" + c.from + "\n+" + c.to + "\n",
-		Reversal: &model.Reversal{Lasting: c.lasting, Remainder: c.remainder},
-	}
+	o := model.Result{ID: c.id, Status: model.WouldRun, Pending: true, Change: model.Change{DiffSum: c.from + ">" + c.to}}
+	o.Diff = "--- a\n+++ b\n@@ -1 +1 @@\n-" + c.from + "\n+" + c.to + "\n"
+	o.Reversal = &model.Reversal{Lasting: c.lasting, Remainder: c.remainder}
 	switch s := c.subject(); {
 	case c.isRefresh:
 		s.Part = model.PartRefresh
