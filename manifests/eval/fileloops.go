@@ -45,7 +45,7 @@ func (e *Env) DeclareCreated(file, id string, isOnRequest bool) {
 // mayList reports whether the current `for_each` lists output before it exists, if pattern matches it.
 func (m *globMatcher) mayList(output declaredOutput, pattern string) bool {
 	switch {
-	case output.isOnRequest && !m.isOnRequest:
+	case m.needsExisting, output.isOnRequest && !m.isOnRequest:
 		return false
 	case output.creator == "":
 		return true
