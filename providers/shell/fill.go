@@ -237,7 +237,7 @@ func newForm(text string, placeholders []model.Placeholder) *form {
 	return f
 }
 
-// posixTest replaces [[ in a text that is parsed as POSIX. The parser refuses [[, but dash reads it as an ordinary word.
+// posixTest replaces [[ in a text that is parsed as POSIX. The parser refuses [[ and ]], which are ordinary words to dash.
 // The same length keeps the offsets.
 const posixTest = "[_"
 
@@ -246,9 +246,12 @@ func (f *form) parsePlaces(parser *syntax.Parser, language syntax.LangVariant) (
 	syntax.Variant(language)(parser)
 	text := f.text
 	if language == syntax.LangPOSIX {
-		text = strings.ReplaceAll(text, "[[", posixTest)
+		text = strings.ReplaceAll(strings.ReplaceAll(text, "[[", posixTest), "]]", "]_")
 	}
 	file, err := parser.Parse(strings.NewReader(text), "")
+	if err == nil {
+		err = checkHereDocuments(file)
+	}
 	if err != nil {
 		return nil, f.newParseError(err)
 	}
