@@ -3,6 +3,7 @@ module github.com/settle-cm/settle
 go 1.27.0
 
 require (
+	charm.land/lipgloss/v2 v2.1.2
 	charm.land/log/v2 v2.0.1
 	filippo.io/age v1.4.0
 	github.com/alecthomas/kong v1.17.0
@@ -35,7 +36,6 @@ require (
 )
 
 require (
-	charm.land/lipgloss/v2 v2.1.2 // indirect
 	filippo.io/edwards25519 v1.2.0 // indirect
 	filippo.io/hpke v0.4.0 // indirect
 	github.com/Masterminds/semver/v3 v3.5.0 // indirect

@@ -11,6 +11,7 @@ import (
 	"sync"
 	"time"
 
+	"charm.land/lipgloss/v2"
 	"charm.land/log/v2"
 	"github.com/charmbracelet/colorprofile"
 	"golang.org/x/term"
@@ -113,7 +114,7 @@ func NewConsole(w io.Writer, o Options) *Console {
 	for level, style := range styles.Levels {
 		styles.Levels[level] = style.UnsetWidth() // a fixed width would pad INFO, and wrap the next label
 	}
-	styles.Levels[log.WarnLevel] = styles.Levels[log.WarnLevel].SetString("warning:") // as in reports
+	styles.Levels[log.WarnLevel] = styles.Levels[log.WarnLevel].SetString("warning:").Foreground(lipgloss.BrightYellow) // as in reports
 	c.SetStyles(styles)
 	return c
 }

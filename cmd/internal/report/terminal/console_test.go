@@ -12,6 +12,14 @@ import (
 )
 
 // Lines of many writers stay whole, whichever logger they come through (SC-100).
+func TestAWarningIsYellow(t *testing.T) {
+	var b bytes.Buffer
+	NewConsole(&b, Options{Color: "always"}).Warn("late")
+	if got, want := b.String(), "\x1b[1;93mwarning:\x1b[m late\n"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
 func TestConsoleNeverMixesLines(t *testing.T) {
 	var b bytes.Buffer
 	c := NewConsole(&b, Options{Color: "never"})
