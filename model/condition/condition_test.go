@@ -175,7 +175,7 @@ func TestMistakes(t *testing.T) {
 		{`lookup("facts.os") == "x"`, `1:1: unknown function "lookup" in a condition; write var.NAME for data, host.NAME for facts`},
 		{`uper(var.name) == ""`, `1:1: unknown function "uper" in a condition; did you mean "upper"?`},
 		{`repeat("x", 1000000) == ""`, `1:1: unknown function "repeat" in a condition`},
-		{`any(fromJSON('["a"]'), .name == "a")`, `1:25: a text or a list has no key "name"`},
+		{`any(fromJSON('["a"]'), .name == "a")`, `1:25: cannot read name of a value that is not a map`},
 		{`reduce(var.sites, #acc + #) == ""`, `1:1: unknown function "reduce" in a condition`},
 		{`var.name.foo()`, `1:10: a value cannot be called`},
 		{`let x = 1; x == 1`, `1:5: a condition can only compare values`},

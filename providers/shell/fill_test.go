@@ -45,8 +45,8 @@ func TestFill(t *testing.T) {
 	}{
 		{"a word", "echo %", []string{"a b"}, "echo 'a b'"},
 		{"a test of bash under sh", "[[ -f % ]] && ls [[:alpha:]]%", []string{"a b", "c"}, "[[ -f 'a b' ]] && ls [[:alpha:]]'c'"},
-		{"its end on a line of its own", "[[ -f %\n]]", []string{"a b"}, "[[ -f 'a b'\n]]"},
-		{"behind here-documents", "cat <<A <<-'B'\nA\n\tB\necho % `cat <<C\nc\nC\n`; cat <<D\nd\nD", []string{"a b"}, "cat <<A <<-'B'\nA\n\tB\necho 'a b' `cat <<C\nc\nC\n`; cat <<D\nd\nD"},
+		{"]] at the start of a line", "[[ -f %\n]]", []string{"a b"}, "[[ -f 'a b'\n]]"},
+		{"after here-documents", "cat <<A <<-'B'\nA\n\tB\necho % `cat <<C\nc\nC\n`; cat <<D\nd\nD", []string{"a b"}, "cat <<A <<-'B'\nA\n\tB\necho 'a b' `cat <<C\nc\nC\n`; cat <<D\nd\nD"},
 		{"an empty word", "echo %", []string{""}, "echo ''"},
 		{"a quote", "echo %", []string{"it's"}, `echo 'it'\''s'`},
 		{"part of a word", "echo a%b", []string{"$x"}, "echo a'$x'b"},

@@ -11,7 +11,6 @@ import (
 	"testing"
 )
 
-// Lines of many writers stay whole, whichever logger they come through (SC-100).
 func TestAWarningIsYellow(t *testing.T) {
 	var b bytes.Buffer
 	NewConsole(&b, Options{Color: "always"}).Warn("late")
@@ -20,6 +19,7 @@ func TestAWarningIsYellow(t *testing.T) {
 	}
 }
 
+// Lines of many writers stay whole, whichever logger they come through (SC-100).
 func TestConsoleNeverMixesLines(t *testing.T) {
 	var b bytes.Buffer
 	c := NewConsole(&b, Options{Color: "never"})
