@@ -44,7 +44,7 @@ func (r *RunRecord) Converged() bool {
 // each sort, as many as the last run was told to keep. A run without an end in the
 // journal was killed, unless it is the run named by running.
 func History(records []Record, running string) []RunRecord {
-	var runs []RunRecord
+	runs := slices.Grow([]RunRecord(nil), min(len(records), 2*DefaultKeep))
 	at := map[string]int{} // indexes into runs
 	keep := 0
 	for _, record := range records {

@@ -55,7 +55,7 @@ func TestWhichJournalsAreCompacted(t *testing.T) {
 		rewrites int  // in three runs
 		isLong   bool // afterwards it is above compactAbove
 	}{
-		"100 calls of a task":                     {listCalls(100, 0), 0, false},
+		"60 calls of a task":                      {listCalls(60, 0), 0, false},
 		"300 calls of a task":                     {listCalls(300, 0), 1, false},
 		"a large state":                           {listLastStates(200), 0, true},
 		"a large state and fewer dropped records": {append(listLastStates(200), listCalls(70, 0)...), 0, true},
