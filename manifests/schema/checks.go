@@ -34,7 +34,8 @@ var CheckProperties = slices.Concat([]model.Property{
 // `for` and `apply`.
 var AlertProperties = listAlertProperties()
 
-func listAlertProperties() (list []model.Property) {
+func listAlertProperties() []model.Property {
+	list := make([]model.Property, 0, len(CheckProperties))
 	for _, p := range CheckProperties {
 		p.Meaning = strings.ReplaceAll(p.Meaning, "the check", "the alert")
 		switch p.Name {

@@ -8,18 +8,11 @@ import (
 	"github.com/settle-cm/settle/model/spelling"
 )
 
-// Synonyms are the words that other tools use for words of settle.
-type Synonyms struct {
-	ours   map[string]string // by the word of the other tool
-	theirs []string          // the words of other tools, sorted
-}
-
-func newSynonyms(ours map[string]string) Synonyms {
-	return Synonyms{ours, slices.Sorted(maps.Keys(ours))}
-}
+// Synonyms map the words of other tools to the words of settle.
+type Synonyms map[string]string
 
 // keySynonyms are for the keys of a manifest.
-var keySynonyms = newSynonyms(map[string]string{
+var keySynonyms = Synonyms{
 	"recipes": "tasks", "targets": "tasks", "steps": "resources", "states": "resources", "jobs": "resources", "execs": "resources",
 	"fail_on_error": "fail_fast", "failfast": "fail_fast", "stop_on_error": "fail_fast", "any_errors_fatal": "fail_fast",
 	"fail_fast":   "fail_on_error", // under ccm
@@ -29,10 +22,10 @@ var keySynonyms = newSynonyms(map[string]string{
 	"alarms": "alerts", "monitoring": "alerts", "monitors": "alerts",
 	"mask": "secrets", "sensitive": "secrets", "no_log": "secrets",
 	"variables": "vars", "values": "vars", "params": "vars", "parameters": "vars",
-})
+}
 
 // propertySynonyms are for the properties of resources.
-var propertySynonyms = newSynonyms(map[string]string{
+var propertySynonyms = Synonyms{
 	"cmd": "command", "run": "command", "script": "command", "exec": "command", "argv": "command", "args": "command",
 	"dir": "cwd", "chdir": "cwd", "workdir": "cwd", "working_dir": "cwd", "working_directory": "cwd",
 	"env": "environment", "environ": "environment", "vars": "environment", "variables": "environment",
@@ -58,10 +51,10 @@ var propertySynonyms = newSynonyms(map[string]string{
 	"update_cache": "update", "cache_valid_time": "update", "enablerepo": "repositories",
 	"mask": "masked", "restart": "refresh", "reload": "refresh",
 	"strip_components": "strip", "url_username": "username", "url_password": "password",
-})
+}
 
 // typeSynonyms are for types.
-var typeSynonyms = newSynonyms(map[string]string{
+var typeSynonyms = Synonyms{
 	"command": "exec", "cmd": "exec", "run": "exec", "shell": "exec", "script": "exec", "task": "exec", "step": "exec", "execute": "exec", "bash": "exec",
 	"template": "file", "copy": "file", "directory": "file", "dir": "file", "folder": "file", "link": "file", "symlink": "file", "tidy": "file",
 	"apt": "package", "dnf": "package", "yum": "package", "pkg": "package", "packages": "package", "apt_package": "package",
@@ -84,28 +77,28 @@ var typeSynonyms = newSynonyms(map[string]string{
 	"ssh_authorized_key": "authorized_key", "authorized_keys": "authorized_key", "ssh_auth": "authorized_key",
 	"known_hosts": "known_host", "ssh_known_hosts": "known_host", "sshkey": "known_host",
 	"x509_certificate": "certificate", "openssl_certificate": "certificate",
-})
+}
 
 // IncludeSynonyms are for the keys of an entry under include.
-var IncludeSynonyms = newSynonyms(map[string]string{
+var IncludeSynonyms = Synonyms{
 	"path": "file", "name": "file", "src": "file", "taskfile": "file", "with": "vars", "values": "vars", "variables": "vars", "params": "vars",
 	"if": "when", "condition": "when", "loop": "for_each", "with_items": "for_each", "each": "for_each",
-})
+}
 
 // ChoiceSynonyms are for the values of a property with choices.
-var ChoiceSynonyms = newSynonyms(map[string]string{
+var ChoiceSynonyms = Synonyms{
 	"sh": "shell", "bash": "shell", "/bin/sh": "shell", "/bin/bash": "shell", "command": "posix", "direct": "posix", "none": "posix",
 	"yes": "true", "always": "true", "on": "true", "no": "false", "never": "false", "off": "false",
 	"str": "string", "text": "string", "integer": "int", "number": "int", "boolean": "bool", "array": "list", "dict": "map", "object": "map", "hash": "map",
 	"failure": "on_failure", "on_error": "on_failure", "onfailure": "on_failure",
-})
+}
 
 // Near returns the candidate that a word most likely stands for, "" when none is
 // close. A synonym goes first, then the candidate with the smallest edit distance.
 func Near(word string, candidates []string, synonyms Synonyms) string {
 	plain := strings.ReplaceAll(strings.ToLower(word), "-", "_")
-	ours := synonyms.ours[plain]
-	for _, ours := range []string{ours, synonyms.ours[ours]} { // src is source for a file, and url for an archive
+	ours := synonyms[plain]
+	for _, ours := range []string{ours, synonyms[ours]} { // src is source for a file, and url for an archive
 		if slices.Contains(candidates, ours) {
 			return ours
 		}
@@ -114,8 +107,8 @@ func Near(word string, candidates []string, synonyms Synonyms) string {
 	if distance <= 1 {
 		return ours
 	}
-	if theirs, _ := spelling.Closest(plain, synonyms.theirs, 2); slices.Contains(candidates, synonyms.ours[theirs]) {
-		return synonyms.ours[theirs] // a misspelled synonym
+	if theirs, _ := spelling.Closest(plain, slices.Sorted(maps.Keys(synonyms)), 2); slices.Contains(candidates, synonyms[theirs]) {
+		return synonyms[theirs] // a misspelled synonym
 	}
 	return ours
 }

@@ -58,7 +58,7 @@ func AdviseModule(word string, types []string) string {
 	name := word[strings.LastIndexByte(word, '.')+1:] // such as ansible.builtin.apt
 	meant := name
 	if !slices.Contains(types, name) {
-		meant = typeSynonyms.ours[name]
+		meant = typeSynonyms[name]
 	}
 	switch advice := adviseType(name); {
 	case meant == name:

@@ -37,7 +37,8 @@ type Vocabulary struct {
 
 // NewVocabulary returns the vocabulary of a type.
 func NewVocabulary(t *model.Type) *Vocabulary {
-	v := &Vocabulary{Type: t, ByName: map[string]*model.Property{}}
+	size := len(t.Properties) + len(model.Common)
+	v := &Vocabulary{Type: t, ByName: make(map[string]*model.Property, size), Words: make([]string, 0, size)}
 	for _, list := range [][]model.Property{t.Properties, model.Common} {
 		for i, p := range list {
 			if v.ByName[p.Name] == nil { // a type may give a common property a default of its own
