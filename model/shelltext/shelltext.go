@@ -1,5 +1,5 @@
-// Package shelltext knows which arguments of common programs a shell reads as
-// commands. A value must not stand in such an argument: it would become part of the
+// Package shelltext knows which arguments of common programs a shell or an interpreter
+// reads as commands. A value must not stand in such an argument: it would become part of the
 // command. The rules come from the manual pages of the programs.
 package shelltext
 
@@ -27,8 +27,11 @@ func NewReader(words []string) Reader {
 		if (k == 0 || k == 1 && words[0] == "sudo") && slices.Contains(namers, path.Base(word)) {
 			break
 		}
-		rule := rules[path.Base(word)]
+		rule := findRule(path.Base(word))
 		if rule.joins && k > 0 && !slices.Contains(wrappers, path.Base(words[0])) {
+			continue
+		}
+		if rule.way == asCodeVariable && k > 0 && takesName().MatchString(words[k-1]) {
 			continue
 		}
 		if rule.reads != nil || isUnknownShell(word) && strings.IndexAny(words[k+1], "-+") == 0 {
@@ -47,7 +50,7 @@ func NewReader(words []string) Reader {
 			if isUnknownShell(words[k]) {
 				program = unknownShell
 			}
-			if rules[program].reads(words[k+1:i], front) {
+			if findRule(program).reads(words[k+1:i], front) {
 				return program
 			}
 		}
@@ -66,9 +69,9 @@ const (
 type rule struct {
 	reads func(before []string, front string) bool // whether the next argument is text for a shell; before are the arguments before it
 	way   string                                   // the suggestion, in which EXPR stands for the expression
-	// joins is set when the program needs no option to hand words to a shell. The names of
-	// such programs are also names of packages and services, so they count only as the
-	// program of the command or behind a wrapper.
+	// joins is set when the program needs no option to hand words to a shell, or only a common
+	// option such as -e. The names of such programs are also names of packages and services,
+	// so they count only as the program of the command or behind a wrapper.
 	joins bool
 }
 
@@ -243,7 +246,7 @@ func isUnknownShell(word string) bool {
 // Advise returns the message and the suggestion for a value that stands in a text for
 // the shell of a program, as Reader names it. expr is the expression as written.
 func Advise(program, expr string) (message, suggestion string) {
-	way := strings.NewReplacer(`NAME: "EXPR"`, "NAME: "+strconv.Quote(expr), "EXPR", expr).Replace(rules[program].way)
+	way := strings.NewReplacer(`NAME: "EXPR"`, "NAME: "+strconv.Quote(expr), "EXPR", expr).Replace(findRule(program).way)
 	return expr + " stands in a text that " + program + " reads as a command: its value cannot be kept as data there", way
 }
 

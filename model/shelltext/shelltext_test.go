@@ -58,6 +58,20 @@ func TestReaderFindsTheArgumentsThatAShellReads(t *testing.T) {
 		"echo|%":                            "",
 		"\x00|-x|%":                         "",
 		"grep|-c|%|file":                    "",
+
+		"python3|-c|print('%')":                 "python3",
+		"uv|run|python3.12|-W|ignore|-uc|f(%)":  "python3.12",
+		"sudo|-u|app|node|--eval=f(%)":          "node",
+		"perl|-pi|-e|s/a/%/|file":               "perl",
+		"ruby|-r|json|-e|f|-e|g(%)":             "ruby",
+		"php|-d|a=1|-r|f(%)":                    "php",
+		"python3|-c|print(sys.argv[1])|%":       "",
+		"python3|script.py|-c|%":                "",
+		"python3|-m|pip|install|-c|%":           "",
+		"perl|-pi|-e|s/a/b/|%":                  "",
+		"php|-c|%|script":                       "",
+		"mkdir|node|-p|%":                       "",
+		"sudo|docker|run|--name|node|-e|A=%|os": "",
 	} {
 		words := strings.Split(line, "|")
 		for i, word := range words {
