@@ -20,6 +20,7 @@ func (l *loaded) takeOutFacts() {
 	all, needed, requests := m.Resources, l.markNeeded(nil), mapRequests(m)
 	l.refuseOrdinaryUsers(requests)
 	l.noteRequestedFacts(needed, requests)
+	l.markSecretMakers()
 	index := make([]int, len(all)) // new index by old index; -1 if removed
 	m.Resources = make([]model.Resource, 0, len(all))
 	for n := range all {
@@ -53,6 +54,19 @@ func (l *loaded) takeOutFacts() {
 		}
 	}
 	l.refuseWantedInside(all)
+}
+
+// markSecretMakers sets MayPrintSecret on the direct dependencies of each secret fact. It skips a fact with `generate`,
+// whose value no command creates.
+func (l *loaded) markSecretMakers() {
+	all := l.manifest.Resources
+	for n := range all {
+		if fact := &all[n]; fact.Type == model.FactType && !fact.Prune.Keep && l.env.IsSecretFact(fact.ID()) {
+			for _, e := range fact.Upstream {
+				all[e.On].MayPrintSecret = true
+			}
+		}
+	}
 }
 
 // refuseWantedInside refuses a fact inside a pair if only a top-level key, such as `checks`, uses it. It would be read after

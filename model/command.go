@@ -79,7 +79,7 @@ type CommandStart struct {
 	ConnectStdout func(StdoutStream)
 }
 
-// OutputMode says when people may see the output of a command. The values are those of logoutput.
+// OutputMode says when people may see the output of a command. The first three values are those of logoutput.
 type OutputMode string
 
 // The output modes.
@@ -87,6 +87,9 @@ const (
 	OutputAlways    OutputMode = "true"
 	OutputOnFailure OutputMode = "on_failure"
 	OutputNever     OutputMode = "false"
+
+	// OutputNotLive is OutputOnFailure for a resource with MayPrintSecret. --stream and settle task do not override it.
+	OutputNotLive OutputMode = "not_live"
 )
 
 // MaxReply is how many bytes a helper of a provision, or systemctl, may answer with.

@@ -20,6 +20,9 @@ type Resource struct {
 	Verbs Verbs // the type's words for its actions in reports
 	// Removal is set if the resource is not declared, but generated to remove an object that has left the manifest.
 	Removal bool
+	// MayPrintSecret is set if a secret fact depends on the resource. The fact is read later, so its value cannot be
+	// redacted in live output.
+	MayPrintSecret bool
 
 	Policy
 	Edges

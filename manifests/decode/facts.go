@@ -33,6 +33,7 @@ func (d *decoder) decodeFacts(f file) {
 		default:
 			d.facts = entry.Put(d.facts, key, true)
 			d.checkShare(f, key, under)
+			d.env.NoteFact(f.scope, key.Value)
 			d.env.OfferFact(f.scope, key.Value)
 			d.decodeNamed(f, outline.Item{Kind: outline.Resource, Type: v, Name: key, Properties: under}, nil, nil)
 		}

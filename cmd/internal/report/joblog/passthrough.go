@@ -80,7 +80,8 @@ func (u *usage) share(other *usage) {
 // instead.
 func (p *Passthrough) Start(id string, start model.CommandStart, mustFinish bool) func(chunk []byte, end bool) {
 	isNamed, showsAll := p.IsNamed(id), !p.Quiet && !p.InCI
-	isShown := start.Output != model.OutputNever && (isNamed || showsAll || start.SharesTerminal)
+	isLive := showsAll && start.Output != model.OutputNotLive
+	isShown := start.Output != model.OutputNever && (isNamed || isLive || start.SharesTerminal)
 	a := &shownAttempt{id: id, number: 1}
 	a.comparison.isWithheld = !isShown && !p.IsRaw
 	a.console.isUsed, a.stdout.isUsed = isShown || showsAll, isNamed && !a.comparison.isWithheld

@@ -56,7 +56,7 @@ func (r *Recorder) Start(id string, mode model.OutputMode, emit func(runinfo.Log
 	switch {
 	case mode == model.OutputNever:
 		return a.noteActivity
-	case !r.Options.Quiet && (r.Options.Stream || mode == model.OutputAlways):
+	case r.isLive(mode):
 		write = a.newLineWriter(liveEntryBytes)
 	case r.Options.InCI:
 		a.kept = &headAndTail{}
@@ -69,6 +69,14 @@ func (r *Recorder) Start(id string, mode model.OutputMode, emit func(runinfo.Log
 		a.noteActivity(chunk, end)
 		write(filter(chunk, end), end)
 	}
+}
+
+// isLive reports whether output is printed while the command runs.
+func (r *Recorder) isLive(mode model.OutputMode) bool {
+	if r.Options.Quiet || mode == model.OutputNotLive {
+		return false
+	}
+	return r.Options.Stream || mode == model.OutputAlways
 }
 
 // register numbers a and records it as its command's latest attempt.
