@@ -7,7 +7,7 @@ import (
 
 const asCodeVariable = `set environment: {NAME: "EXPR"} and read the variable NAME in the code`
 
-// interpreters has the rules of the programs that run an argument as code of another language, by name without a version.
+// interpreters has the rules of the programs that run an argument as code, by name without a version.
 var interpreters = map[string]rule{
 	"python": newInterpreter(`-[bBdEiIOPqsSuv]*c`, `-[WX]`, false),
 	"node":   newInterpreter(`-pe|-[ep]|--eval=?|--print=?`, `-[rC]|--require|--import`, true),
@@ -27,8 +27,8 @@ func findRule(program string) rule {
 	return interpreters[strings.TrimRight(program, "0123456789.")]
 }
 
-// newInterpreter returns the rule of an interpreter. code matches the options whose argument is code. withArgument matches
-// the options that take the next word, and that further options may follow.
+// newInterpreter returns the rule of an interpreter. code matches the options whose argument is code. withArgument
+// matches the options that take the next word, and that further options may follow.
 func newInterpreter(code, withArgument string, joins bool) rule {
 	isCode, startsCode := pattern(`^(`+code+`)$`), pattern(`^(`+code+`)`)
 	takesWord := pattern(`^(` + withArgument + `)$`)
@@ -38,8 +38,8 @@ func newInterpreter(code, withArgument string, joins bool) rule {
 	return rule{reads: reads, way: asCodeVariable, joins: joins}
 }
 
-// readsCode reports whether the word after the arguments in before is code. hasOption means that this word itself begins with
-// an option for code. The options of the interpreter end at a script, a module or --.
+// readsCode reports whether the word after the arguments in before is code. hasOption means that this word itself
+// begins with an option for code. The options of the interpreter end at a script, a module or --.
 func readsCode(before []string, isCode, takesWord *regexp.Regexp, hasOption bool) bool {
 	if len(before) > maxOptions {
 		return false
