@@ -66,8 +66,8 @@ var rewordings = sync.OnceValue(func() []rewording {
 		{`^index out of range: (\S+) .*$`, `the list has no item $1`, "items count from 0", false},
 		{`^error parsing regexp: (.*)$`, `invalid regular expression: $1`, "", false},
 		{`^runtime error: integer divide by zero$`, `the result is not a number`, "do not divide by zero", false},
-		{`^cannot fetch (.*) from (?:string|int|float64|bool|\[\].*)$`, `cannot read $1 of a value that is not a map`, "", false},
-		{`^cannot fetch (.*) from .*$`, `cannot read $1 of an empty value`, "write ?. in front of it if the value may be missing", false},
+		{`^cannot fetch (.*) from (?:string|int|float64|bool|\[\].*)$`, `cannot read "$1" of a value that is not a map`, "", false},
+		{`^cannot fetch (.*) from .*$`, `cannot read "$1" of an empty value`, "write ?. in front of it if the value may be missing", false},
 	}
 })
 
