@@ -249,9 +249,6 @@ func (f *form) parsePlaces(parser *syntax.Parser, language syntax.LangVariant) (
 		text = strings.ReplaceAll(strings.ReplaceAll(text, "[[", posixTest), "]]", "]_")
 	}
 	file, err := parser.Parse(strings.NewReader(text), "")
-	if err == nil {
-		err = checkHereDocuments(file)
-	}
 	if err != nil {
 		return nil, f.newParseError(err)
 	}

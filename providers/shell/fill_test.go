@@ -155,6 +155,7 @@ func TestFillRefusesInBash(t *testing.T) {
 	t.Parallel()
 	for _, tt := range []struct{ text, where string }{
 		{"echo %\ncat <<EOF\nhi\n  EOF\necho done", "line 2, column 5: unclosed here-document"},
+		{"cat <<EOF\nhi\n  EOF\necho %", "line 1, column 5: unclosed here-document"},
 		{"((x = %))", "in arithmetic"},
 		{"for ((i = %; i; i++)); do :; done", "in arithmetic"},
 		{"[[ x -eq % ]]", "in arithmetic"},

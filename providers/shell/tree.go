@@ -104,15 +104,3 @@ func expands(node syntax.Node, names ...string) bool {
 		return ok && expansion.Param != nil && slices.Contains(names, expansion.Param.Value)
 	})
 }
-
-// checkHereDocuments refuses a here-document that lacks its closing word. A shell would take the later commands for its text.
-func checkHereDocuments(file *syntax.File) error {
-	for node := range syntax.Preorder(file) {
-		r, _ := node.(*syntax.Redirect)
-		isHereDocument := r != nil && (r.Op == syntax.Hdoc || r.Op == syntax.DashHdoc)
-		if isHereDocument && !r.ClosePos.IsValid() {
-			return syntax.ParseError{Pos: r.OpPos, Text: "unclosed here-document"}
-		}
-	}
-	return nil
-}

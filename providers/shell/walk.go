@@ -63,7 +63,7 @@ type walker struct {
 	found    []place
 	seen     []bool
 	err      error // the first placeholder that is refused, in the order of the text
-	first    int   // its number
+	first    int   // its number, or -1 if err is a syntax error, which takes precedence
 
 	call   *syntax.CallExpr // the last command that was looked at, with its words
 	words  []string
@@ -84,6 +84,11 @@ func (w *walker) visit(node syntax.Node) bool {
 		n, _ := slices.BinarySearch(w.at, start)
 		for ; n < len(w.at) && w.at[n] < end; n++ {
 			w.judgePlaceholder(n, leaf)
+		}
+	case *syntax.Redirect: // a shell would take the later commands for the text of an unclosed here-document
+		isHereDocument := leaf.Op == syntax.Hdoc || leaf.Op == syntax.DashHdoc
+		if isHereDocument && !leaf.ClosePos.IsValid() {
+			w.err, w.first = w.newParseError(syntax.ParseError{Pos: leaf.OpPos, Text: "unclosed here-document"}), -1
 		}
 	}
 	w.stack = append(w.stack, node)
