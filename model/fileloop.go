@@ -17,6 +17,8 @@ type FileLoop struct {
 	Prune   *bool  // the property `prune` of a loop of commands; nil without
 	IsFixed bool   // only files decide its items and their names, so another --var cannot bring an item back
 
+	NeedsExisting bool // each item selects a template, which is read before a command can create it
+
 	// Matches reports whether a pattern of the loop matches path, which need not exist.
 	Matches func(path string) bool
 	// FindPattern returns the pattern through which a file that was missing during the load would add an item, or "".

@@ -84,7 +84,7 @@ func (m *globMatcher) listPlanned(dir, pattern string, existing []string) []stri
 func (e *Env) addFileLoop(f Frame, n *yaml.Node, x *value.Expr, patterns []string, items any) {
 	m, evaluations := e.matcher(), 0
 	earlier := slices.Clip(m.outputs)
-	loop := model.FileLoop{Pos: f.File.Pos(n), Dir: f.Dir}
+	loop := model.FileLoop{Pos: f.File.Pos(n), Dir: f.Dir, NeedsExisting: f.NeedsExisting}
 	for _, pattern := range patterns {
 		base, _ := doublestar.SplitPattern(path.Clean(pattern))
 		loop.Roots = append(loop.Roots, filepath.Join(f.Dir, base))

@@ -9,6 +9,15 @@ import (
 	"github.com/bmatcuk/doublestar/v4"
 )
 
+// adviseOnDirectory returns the suggestion for a pattern of files() whose directory cannot be read.
+func (m *globMatcher) adviseOnDirectory() string {
+	const relative = "a pattern is relative to the file that has it, and "
+	if m.needsExisting {
+		return relative + "matches only existing templates; if a command generates them, create the directory first"
+	}
+	return relative + "matches existing files and the paths under generates of the commands above it"
+}
+
 // adviseOnNoMatch returns the suggestion for a pattern of files() that matches none of names, which are the files below base.
 // rest is the part of the pattern below base.
 func adviseOnNoMatch(base, rest string, names []string) string {
