@@ -21,6 +21,10 @@ func (a *app) confirm(j *job, paths []string) ([]exit.Ending, bool) {
 	if report.ExitCode == exit.Failed && !report.IsOnlyUnmet() {
 		a.caller.reportFailedPlan()
 	}
+	if a.err.IsDeclined {
+		endings[0].Declined = true
+		endings[0].Finish()
+	}
 	a.writeReports(j.report.Report, &endings[0])
 	return endings, false
 }

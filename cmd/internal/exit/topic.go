@@ -21,7 +21,8 @@ func FindTopic(endings []Ending, own string) string {
 	for i := range endings {
 		e := &endings[i]
 		topic := cmp.Or(cmp.Or(e.Refused, &Refusal{}).Topic, TopicOf(e.Report), own)
-		if topic != "" && !IsSuccess(Code(*e)) && signalled(e) == 0 && e.Bug == nil {
+		isByUser := signalled(e) != 0 || e.Declined
+		if topic != "" && !IsSuccess(Code(*e)) && !isByUser && e.Bug == nil {
 			return topic
 		}
 	}
