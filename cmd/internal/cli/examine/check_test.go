@@ -108,6 +108,7 @@ func TestWhatIsAFault(t *testing.T) {
 		{"a machine has to work after an undo", events{ok, asks{command("alert:a", "false", "file#app")}, held{}}, "1 run:held@60m alert:a@0m"},
 		{"the last apply has ended before its first resource", events{ok, asks{}, refused{ago: time.Minute, code: exit.Invalid}}, "1 run:manifest@1m"},
 		{"a rejected apply is no fault", events{ok, asks{}, refused{ago: day, code: exit.Stale}}, "0"},
+		{"a timer stays rejected", events{applied{ago: day}, asks{}, refused{code: exit.Stale, origin: byTimer}}, "1 run:manifest@0m"},
 		{"an apply is running", events{ok, asks{}, applied{ago: time.Hour - time.Second, isRunning: true}}, "0 applying"},
 		{"an apply has run for an hour", events{ok, asks{}, applied{ago: time.Hour, isRunning: true}}, "1 run:stuck@60m applying"},
 		{"a killed run has left a cleanup", events{asks{}, killedInPair}, "1 run:cleanup@5m"},

@@ -66,7 +66,7 @@ func TestTheStateOfAHost(t *testing.T) {
 		{ID: "check:good", Status: model.CheckPassed},
 		{ID: "check:undone", Status: model.CheckFailed, AfterUndo: model.CheckPassed},
 	}}
-	broken := refused{code: exit.Invalid}
+	broken, stuck := refused{code: exit.Invalid}, refused{code: exit.Stale, origin: byTimer}
 	for _, c := range []struct {
 		rule string
 		past events
@@ -102,6 +102,9 @@ func TestTheStateOfAHost(t *testing.T) {
 		{"rejected: an older checkout or an outdated plan", events{ok, refused{code: exit.Stale}}, "ok 0 last=1 rejected=2"},
 		{"rejected: started by hand with a wrong flag", events{ok, refused{code: exit.Usage}}, "ok 0 last=1 rejected=2"},
 		{"rejected: a pull waits for a commit", events{ok, refused{code: exit.Later, waitsSince: noon}}, "ok 0 last=1 rejected=2"},
+		{"rejected: a timer soon after an apply", events{applied{ago: time.Hour}, stuck}, "ok 0 last=1 rejected=2"},
+		{"rejected: by hand long after an apply", events{applied{ago: day}, refused{code: exit.Stale}}, "ok 0 last=1 rejected=2"},
+		{"failed: a timer is rejected two hours after an apply", events{applied{ago: maxWait}, stuck}, "failed 1 last=2 refused rejected=2"},
 		{"a later apply ends a rejection", events{ok, refused{code: exit.Stale}, ok}, "ok 0 last=3"},
 		{"a host that was paused or busy keeps its result", events{ok, refused{code: exit.Later}}, "ok 0 last=1"},
 		{"so does a host that has refused an apply of a part", events{ok, refused{code: exit.Invalid, origin: ofPart}}, "ok 0 last=1"},

@@ -86,7 +86,7 @@ func remarkOnUnits(h *health.Status) string {
 
 func remarkOnRejected(h *health.Status) string {
 	r := h.Rejected
-	if r == nil {
+	if r == nil || h.IsRefused && r.Run == h.Last.Run { // remarkOnFailure reports the last apply
 		return ""
 	}
 	origin := fmt.Sprintf("(%s, %s)", nameStarter(&r.RunRecord), model.DescribeAge(h.Time.Sub(r.Ended())))

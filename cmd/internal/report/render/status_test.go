@@ -55,6 +55,15 @@ web3  unreachable                                      <img src=x>
 	}
 }
 
+func TestStatusShowsARefusalOnce(t *testing.T) {
+	h := siteOfFour()[2]
+	h.Problem, h.IsRefused, h.Error = nil, true, "no way"
+	h.Rejected = &model.RefusedRun{RunRecord: *h.Last, Error: h.Error}
+	if got := string(StatusText([]health.Status{h}, Options{})); strings.Count(got, h.Error) != 1 {
+		t.Errorf("got %q", got)
+	}
+}
+
 func TestThePageCountsAMistakenHost(t *testing.T) {
 	hosts := []health.Status{{Host: "db1", State: health.HostOK}, {Host: "web1", State: health.HostOK, KnownAs: "db1", IsMistaken: true}}
 	const want = "<title>shop: settle status, 1 mistaken, 1 ok</title>"
