@@ -159,7 +159,7 @@ func (s *service) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 	if ask.Refresh.Restart {
 		d.refresh = "restart"
 	}
-	refreshed := ask.Refresh.Due == model.Yes && s.onRefresh == model.RefreshRuns
+	refreshed := ask.Refresh.Due == model.Yes && !s.ignoresRefresh
 	in := situation{refreshed: refreshed, linkless: ask.Last.State == noLink, links: s.readLinks(m, u, ask.Last.State)}
 	w, err := d.decide(u, in)
 	if refreshed && !w.isDue() && s.isBehindSocket(u) { // the socket listens while sshd is stopped
@@ -238,7 +238,7 @@ func (s *service) Run(ctx context.Context, stage model.Stage) (model.Effect, err
 		d.refresh = "restart"
 	}
 	r := newRun(m, d, s, stage)
-	refreshed := stage.Refreshed && s.onRefresh == model.RefreshRuns
+	refreshed := stage.Refreshed && !s.ignoresRefresh
 	if refreshed && isSSHD(s.unit) {
 		hasMoved, err := r.followPorts(ctx)
 		if refreshed = !hasMoved; err != nil {

@@ -89,13 +89,13 @@ func (h *host) testRefresh() { // s9
 		h.t.Errorf("exit %d:\n%s", code, out)
 	}
 	checks := strings.Replace(service, "{", "{on_refresh: check, ", 1)
-	if out, code := h.manifest("apply", withFile("/root/refresh", "3", checks)); code != 0 || !strings.Contains(out, "1 changed, 1 unchanged") {
-		h.t.Errorf("exit %d:\n%s", code, out)
+	if out, code := h.manifest("apply", withFile("/root/refresh", "3", checks)); code != 0 || !strings.Contains(out, " reloaded ") {
+		h.t.Errorf("on_refresh: check without a guard: exit %d:\n%s", code, out)
 	}
 	if out, code := h.manifest("apply --detailed-exitcode", withFile("/root/refresh", "3", service)); code != 0 {
 		h.t.Errorf("a refresh that was checked is still owed: exit %d:\n%s", code, out)
 	}
-	h.sh("test $(wc -l </root/reloads) = 1")
+	h.sh("test $(wc -l </root/reloads) = 2")
 }
 
 // testPlan declares a unit whose file is made by the same manifest, below the service.

@@ -24,11 +24,10 @@ var partsOf = map[string]string{
 
 // detail is the model.UndoTarget.Detail of a unit's undo target. It is empty for a unit recorded by a package resource.
 type detail struct {
-	Provider  string          `json:"provider,omitempty"`
-	Refresh   string          `json:"refresh,omitempty"`
-	OnRefresh model.OnRefresh `json:"on_refresh,omitempty"`
-	Steady    time.Duration   `json:"steady,omitempty"`
-	Timeout   time.Duration   `json:"timeout,omitempty"`
+	Provider string        `json:"provider,omitempty"`
+	Refresh  string        `json:"refresh,omitempty"`
+	Steady   time.Duration `json:"steady,omitempty"`
+	Timeout  time.Duration `json:"timeout,omitempty"`
 	// WasOn is the state that Check observed, such as started or enabled. It is stored because a daemon that is being
 	// removed may be stopped before the snapshot is taken.
 	WasOn *bool `json:"was_on,omitempty"`
@@ -39,7 +38,7 @@ type detail struct {
 
 func (d *declaration) subject(part string, seen detail) model.UndoTarget {
 	s := kit.UnitSubject(d.unit, part)
-	text, _ := json.Marshal(detail{d.provider, d.refresh, d.onRefresh, d.steady, d.timeout, seen.WasOn, seen.IsWatched}) // cannot fail for this type
+	text, _ := json.Marshal(detail{d.provider, d.refresh, d.steady, d.timeout, seen.WasOn, seen.IsWatched}) // cannot fail for this type
 	s.Detail = string(text)
 	return s
 }
@@ -94,7 +93,7 @@ func (opts Options) read(subject model.UndoTarget) (s *service, d detail, err er
 	}
 	return &service{
 		machine: &machine{Options: opts, query: query{began: time.Now()}},
-		unit:    subject.Name, ensure: "any", provider: d.Provider, refresh: d.Refresh, onRefresh: d.OnRefresh,
+		unit:    subject.Name, ensure: "any", provider: d.Provider, refresh: d.Refresh,
 		steady: d.Steady, timeout: d.Timeout, isLeftover: true,
 	}, d, err
 }
@@ -144,9 +143,7 @@ func (opts Options) restore(r model.Return) model.Spec {
 	case r.Part == partStarted:
 		s.ensure = "stopped"
 	}
-	if r.Part != model.PartRefresh {
-		s.onRefresh = model.RefreshChecks // only the refresh step restarts the unit
-	}
+	s.ignoresRefresh = r.Part != model.PartRefresh
 	return undoStep{s, r.Part, isOn, err}
 }
 

@@ -33,17 +33,6 @@ func areGuarded(ways [][]*use) bool {
 	return !slices.ContainsFunc(ways, isOpen)
 }
 
-// markGuardedService adds an empty `unless` to a service that is guarded only by its instances. With `on_refresh: check`, a
-// service without its own guard would drop every refresh.
-func (r *resource) markGuardedService() {
-	if r.Type != "service" || r.Get("onlyif") != nil || r.Get("unless") != nil {
-		return
-	}
-	if v := r.Get("on_refresh"); v != nil && v.Text == "check" && areGuarded(r.ways) {
-		r.Set("unless", model.Value{Pos: r.Pos, Shape: model.List})
-	}
-}
-
 // inheritGuards adds the guards of the instance chains in ways to r, unless one chain has no guard.
 func inheritGuards(r *model.Resource, ways [][]*use) {
 	if r.Spec == nil || r.Type == model.FactType || !areGuarded(ways) {
