@@ -10,6 +10,18 @@ import (
 	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
+// checkExposure refuses to write a secret into an existing world-readable file, unless `mode` is declared. A narrower
+// mode is no safe default, because a service may read the file as another user.
+func (f *file) checkExposure(c *comparison) error {
+	isRewritten := c.kind == disk.Regular && c.have.Kind == disk.Regular && c.showsContent
+	if !isRewritten || f.hasMode() || kit.IsPrivate(c.have.Mode) || !f.insertsSecret() {
+		return nil
+	}
+	const refusal = `write %s: its new content has a secret, and everyone can read the existing file; ` +
+		`set mode: "%04o", and set owner to the user who reads it; mode: "%04o" keeps it readable`
+	return fmt.Errorf(refusal, c.path, c.have.Mode&0o700, c.have.Mode)
+}
+
 // noteExposure returns a note if a change leaves a secret in a world-readable file.
 func (f *file) noteExposure(c *comparison) []string {
 	if c.kind != disk.Regular || !f.sensitive && !f.insertsSecret() {
