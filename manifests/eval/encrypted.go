@@ -113,6 +113,7 @@ type encryptedValue struct {
 }
 
 func (e *Env) noteRead(name string) {
+	e.entries.noteRead(name)
 	switch r, chain := &e.reads, e.jinja.Chain; {
 	case !r.isOn:
 	case len(chain) <= r.depth:

@@ -20,6 +20,7 @@ import (
 type lookedUp struct {
 	dir, shownDir string                // the manifest's directory: absolute, and as shown in messages
 	opened        map[string]openedFile // decryption results, by absolute path
+	hasRead       bool                  // a lookup has read a file
 }
 
 type openedFile struct {
@@ -104,6 +105,7 @@ func (p projectFiles) read(path string) ([]byte, error) {
 	}
 	data, err := p.env.files.Read(path)
 	if err == nil {
+		p.env.lookedUp.hasRead = true
 		p.env.noteRead(outside.WholeFile + path)
 	}
 	return data, err

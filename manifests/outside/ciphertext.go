@@ -13,7 +13,7 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Withheld is the placeholder for a !vault secret that was not sent to this host.
+// Withheld is the placeholder for a secret or a map entry that was not sent to this host.
 const Withheld = "$SETTLE;withheld"
 
 const (

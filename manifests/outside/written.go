@@ -18,12 +18,20 @@ func Written(f *parse.File, n *yaml.Node) any {
 
 // WrittenWith is like Written, but uses the result of replace for each scalar for which replace returns true.
 func WrittenWith(f *parse.File, n *yaml.Node, replace func(*yaml.Node) (v any, ok bool)) any {
-	return writer{f, replace}.read(n, false)
+	return writer{file: f, replace: replace}.read(n, false)
+}
+
+// WrittenAt is like WrittenWith for the value of the named variable. replace also gets the scalar's path, as in Entry,
+// which is valid only during the call.
+func WrittenAt(f *parse.File, name string, n *yaml.Node, replace func(n *yaml.Node, path []string) (any, bool)) any {
+	path := []string{name}
+	return writer{f, func(n *yaml.Node) (any, bool) { return replace(n, path) }, &path}.read(n, false)
 }
 
 type writer struct {
 	file    *parse.File
 	replace func(*yaml.Node) (any, bool)
+	path    *[]string // of the node being read; nil except in WrittenAt
 }
 
 func (w writer) read(n *yaml.Node, isUnsafe bool) any {
@@ -37,7 +45,7 @@ func (w writer) read(n *yaml.Node, isUnsafe bool) any {
 		}
 		return list
 	case n.Kind == yaml.MappingNode:
-		return WrittenMap(w.file, n, func(_, under *yaml.Node) any { return w.read(under, isUnsafe) })
+		return WrittenMap(w.file, n, func(key, under *yaml.Node) any { return w.readUnder(key, under, isUnsafe) })
 	case parse.IsNull(n):
 		return value.Null{}
 	case (isUnsafe || w.file.IsAnsible) && strings.Contains(n.Value, "{"):
@@ -50,6 +58,15 @@ func (w writer) read(n *yaml.Node, isUnsafe bool) any {
 		return v
 	}
 	return readScalar(w.file, n)
+}
+
+func (w writer) readUnder(key, n *yaml.Node, isUnsafe bool) any {
+	if w.path != nil {
+		outer := len(*w.path)
+		*w.path = append(*w.path, key.Value)
+		defer func() { *w.path = (*w.path)[:outer] }()
+	}
+	return w.read(n, isUnsafe)
 }
 
 func (w writer) replaceUnless(isUnsafe bool, n *yaml.Node) (any, bool) {

@@ -29,6 +29,9 @@ type Project interface {
 	Hide(text string)        // marks the plaintext of a decrypted file for redaction
 	// Decrypt returns a file's plaintext. If ok is false and err is nil, the key is missing and loading continues.
 	Decrypt(f lookups.File) (text string, ok bool, err error)
+	// RenderEntry calls render for the string at path, which is as in outside.Entry. If the entry is withheld from this
+	// host, it returns false instead.
+	RenderEntry(path []string, render func()) bool
 }
 
 // lookupState is the part of a rendering that its lookups need.

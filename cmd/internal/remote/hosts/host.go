@@ -28,6 +28,8 @@ type Host struct {
 	Stopped  error    // if set, why settle must not connect to the host
 	IsSpared bool     // Stopped is set only because this command skipped a vault password
 
+	WithheldEntries []string // as in manifests.Inputs; package payload sets it in a copy of the host
+
 	bare    string   // Name without user and port
 	secrets []string // connection settings that came from a vault
 }

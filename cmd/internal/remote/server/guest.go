@@ -144,6 +144,7 @@ func (g *Guest) enter() {
 // be loaded. Call it while signals are being watched, so that none is lost.
 func (g *Guest) Supply(in *manifests.Inputs) *exit.Refusal {
 	in.VarFiles, in.FactFiles, in.Decrypt = g.VarFiles, g.FactFiles, g.decrypt
+	in.WithheldEntries = g.WithheldEntries
 	in.Inventory = func() *manifests.Inventory { return g.inventory }
 	in.AnsibleManaged = func(string) outside.Managed { return g.Inventory.Managed }
 	if g.signals.Err() != nil {
