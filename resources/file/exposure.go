@@ -14,12 +14,19 @@ import (
 // mode is no safe default, because a service may read the file as another user.
 func (f *file) checkExposure(c *comparison) error {
 	isRewritten := c.kind == disk.Regular && c.have.Kind == disk.Regular && c.showsContent
-	if !isRewritten || f.hasMode() || kit.IsPrivate(c.have.Mode) || !f.insertsSecret() {
+	if !isRewritten || f.hasMode() || kit.IsPrivate(c.have.Mode) {
 		return nil
+	}
+	if f.decrypted == nil && !f.insertsSecret() {
+		return nil
+	}
+	private := c.have.Mode & 0o700
+	if f.group != "" {
+		private |= 0o040
 	}
 	const refusal = `write %s: its new content has a secret, and everyone can read the existing file; ` +
 		`set mode: "%04o", and set owner to the user who reads it; mode: "%04o" keeps it readable`
-	return fmt.Errorf(refusal, c.path, c.have.Mode&0o700, c.have.Mode)
+	return fmt.Errorf(refusal, c.path, private, c.have.Mode)
 }
 
 // noteExposure returns a note if a change leaves a secret in a world-readable file.

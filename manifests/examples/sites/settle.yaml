@@ -38,6 +38,7 @@ resources:
       - /etc/nginx/conf.d/${each.value.name}.conf:
           for_each: ${var.sites}
           jinja: site.conf.j2
+          mode: "0600"
           with: {site: "${each.value}"}
   - service:
       - nginx: {enable: true, refresh: reload}
