@@ -19,6 +19,9 @@ var interpreters = map[string]rule{
 // takesName matches the options whose argument is often the name of an interpreter, as in docker run -u node -e A=1.
 var takesName = pattern(`^(-[hpuvw]|--(name|hostname|user|volume|workdir|network|entrypoint))$`)
 
+// isLauncher reports whether a later word may be a program that is started, as in docker exec, bundle exec or npx.
+func isLauncher(word string) bool { return word == "exec" || word == "npx" }
+
 // findRule returns the rule of a program, or the zero rule.
 func findRule(program string) rule {
 	if found, ok := rules[program]; ok {
@@ -35,7 +38,7 @@ func newInterpreter(code, withArgument string, joins bool) rule {
 	reads := func(before []string, front string) bool {
 		return readsCode(before, isCode(), takesWord(), startsCode().MatchString(front))
 	}
-	return rule{reads: reads, way: asCodeVariable, joins: joins}
+	return rule{reads: reads, way: asCodeVariable, joins: joins, isInterpreter: true}
 }
 
 // readsCode reports whether the word after the arguments in before is code. hasOption means that this word itself

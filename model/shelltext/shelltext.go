@@ -23,15 +23,18 @@ type Reader func(i int, front string) string
 // sh -c: every word before the argument is tried as a program.
 func NewReader(words []string) Reader {
 	var programs []int
+	launcher := slices.IndexFunc(words, isLauncher)
 	for k, word := range words[:max(0, len(words)-1)] {
 		if (k == 0 || k == 1 && words[0] == "sudo") && slices.Contains(namers, path.Base(word)) {
 			break
 		}
 		rule := findRule(path.Base(word))
-		if rule.joins && k > 0 && !slices.Contains(wrappers, path.Base(words[0])) {
+		isLaunched := rule.isInterpreter && launcher >= 0 && launcher < k
+		isStarted := k == 0 || isLaunched || slices.Contains(wrappers, path.Base(words[0]))
+		if rule.joins && !isStarted {
 			continue
 		}
-		if rule.way == asCodeVariable && k > 0 && takesName().MatchString(words[k-1]) {
+		if rule.isInterpreter && k > 0 && takesName().MatchString(words[k-1]) {
 			continue
 		}
 		if rule.reads != nil || isUnknownShell(word) && strings.IndexAny(words[k+1], "-+") == 0 {
@@ -73,6 +76,8 @@ type rule struct {
 	// option such as -e. The names of such programs are also names of packages and services,
 	// so they count only as the program of the command or behind a wrapper.
 	joins bool
+
+	isInterpreter bool // the program runs the argument as code of its own language
 }
 
 const (
