@@ -20,13 +20,18 @@ func (f *file) checkExposure(c *comparison) error {
 	if f.decrypted == nil && !f.insertsSecret() {
 		return nil
 	}
-	private := c.have.Mode & 0o700
-	if f.group != "" {
-		private |= 0o040
-	}
 	const refusal = `write %s: its new content has a secret, and everyone can read the existing file; ` +
 		`set mode: "%04o", and set owner to the user who reads it; mode: "%04o" keeps it readable`
-	return fmt.Errorf(refusal, c.path, private, c.have.Mode)
+	return fmt.Errorf(refusal, c.path, f.narrowMode(c.have.Mode), c.have.Mode)
+}
+
+// narrowMode returns the mode to suggest for a file with a secret: the owner's bits, and read access for a declared
+// group.
+func (f *file) narrowMode(mode uint32) uint32 {
+	if f.group != "" {
+		return mode&0o700 | 0o040
+	}
+	return mode & 0o700
 }
 
 // noteExposure returns a note if a change leaves a secret in a world-readable file.
@@ -43,7 +48,7 @@ func (f *file) noteExposure(c *comparison) []string {
 	}
 	const note = `its content has a secret, and mode %04o lets everyone read the %s; ` +
 		`set mode: "%04o", and set owner to the user who reads it`
-	return []string{fmt.Sprintf(note, *mode, noun, *mode&0o700)}
+	return []string{fmt.Sprintf(note, *mode, noun, f.narrowMode(*mode))}
 }
 
 // umask returns the process's umask. It prefers /proc, because a program that imports this package may have changed its umask.
