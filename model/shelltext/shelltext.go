@@ -74,7 +74,8 @@ type rule struct {
 	way   string                                   // the suggestion, in which EXPR stands for the expression
 	// joins is set when the program needs no option to hand words to a shell, or only a common
 	// option such as -e. The names of such programs are also names of packages and services,
-	// so they count only as the program of the command or behind a wrapper.
+	// so they count only as the program of the command or behind a wrapper. An interpreter
+	// also counts behind a word that isLauncher accepts.
 	joins bool
 
 	isInterpreter bool // the program runs the argument as code of its own language
