@@ -5,7 +5,8 @@ import (
 	"strings"
 )
 
-const asCodeVariable = `pass EXPR as an argument after the code, or set environment: {NAME: "EXPR"} and read NAME`
+const asCodeVariable = `set environment: {NAME: "EXPR"} and read the variable NAME in the code; ` +
+	`docker exec also needs -e NAME`
 
 // interpreters has the rules of the programs that run an argument as code, by name without a version.
 var interpreters = map[string]rule{
@@ -19,7 +20,7 @@ var interpreters = map[string]rule{
 // takesName matches the options whose argument is often the name of an interpreter, as in docker run -u node -e A=1.
 var takesName = pattern(`^(-[hpuvw]|--(name|hostname|user|volume|workdir|network|entrypoint))$`)
 
-// isLauncher reports whether word starts a program that a later word names, as in docker exec, bundle exec or npx.
+// isLauncher reports whether word may start a program that a later word names, as in docker exec, bundle exec or npx.
 func isLauncher(word string) bool { return word == "exec" || word == "npx" }
 
 // findRule returns the rule of a program, or the zero rule.
