@@ -34,7 +34,7 @@ func (r *Resource) OffClaims() []Claim {
 // OffCause is the condition that disabled a resource. It may be set on the resource, its include or its role instance.
 // Conditions with the same text give equal values.
 type OffCause struct {
-	Property  string // `when`, `control.if`, `control.unless` or `on_request`
+	Property  string // `when`, `control.if`, `control.unless`, `on_request` or OffForValue
 	Condition string // the source text, with white space collapsed
 	// NamesEnv is set if the condition refers to the environment in any way. Pruning.Settings lists only the variables
 	// that `when` reads by name.

@@ -26,7 +26,7 @@ func (d *decoder) decodeFacts(f file) {
 		switch {
 		case !d.env.DeclaresFact(f.scope, key), f.scope == nil && d.facts[key]:
 		case f.isAbsent:
-			d.addUnread(model.Ref{Type: model.FactType, Name: key.Value})
+			d.addUnread(model.Ref{Type: model.FactType, Name: f.scope.Namespace() + key.Value})
 		case under.Kind != yaml.MappingNode:
 			d.refuse(entry.Subject{Property: "facts"}, f.Pos(under), nil, "want command or file under "+parse.Quote(key.Value)+", got "+parse.Describe(under),
 				"write "+key.Value+": {command: …} or "+key.Value+": {file: …}")
@@ -35,7 +35,7 @@ func (d *decoder) decodeFacts(f file) {
 			d.checkShare(f, key, under)
 			d.env.NoteFact(f.scope, key.Value)
 			d.env.OfferFact(f.scope, key.Value)
-			d.decodeNamed(f, outline.Item{Kind: outline.Resource, Type: v, Name: key, Properties: under}, nil, nil)
+			d.decodeNamed(f, addNamespace(f, outline.Item{Kind: outline.Resource, Type: v, Name: key, Properties: under}), nil, nil)
 		}
 	}
 }

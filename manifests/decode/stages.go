@@ -47,6 +47,8 @@ type Declaration struct {
 	digest         model.Digest // see model.ResourceDigests.Unevaluated
 	mergedDefaults model.Digest // see model.ResourceDigests.MergedDefaults
 	object         string       // see WaitingObject
+	call           call
+	depth          int // see linkedCall
 }
 
 // Property is a property of a Declaration.
@@ -152,14 +154,24 @@ func (c *Declaration) Copy(name string) *Declaration {
 // nil.
 func (s Stages) Read(section Section, skip func(outline.Item) bool, visit func(*Declaration)) {
 	d := s.d
-	d.skip = skip
-	d.hold = func(frame eval.Frame, item outline.Item, r resource) {
+	d.skip, d.hold = skip, s.hold(visit)
+	if taken := d.taken; section.Scope.IsClosed() && section.Off != "" { // an instance has its own namespace
+		d.taken = map[model.Ref]bool{}
+		defer func() { d.taken = taken }()
+	}
+	d.decodeSection(section)
+}
+
+// hold returns a decoder.hold that passes each resource to visit.
+func (s Stages) hold(visit func(*Declaration)) func(eval.Frame, outline.Item, resource) {
+	d := s.d
+	return func(frame eval.Frame, item outline.Item, r resource) {
 		body := &d.body
 		c := &Declaration{
 			Ref: body.Ref, Pos: body.Pos, Vocabulary: item.Type, Base: body.Base, Frame: frame,
 			Values: make([]Property, 0, len(body.Values)), Variables: r.variables, Found: r.found, Off: r.off, Settings: r.settings,
 			named: body.Named, wrong: r.wrong, properties: item.Properties, waiting: r.waiting, digest: r.unevaluated,
-			mergedDefaults: r.mergedDefaults, clearName: r.clearName,
+			mergedDefaults: r.mergedDefaults, clearName: r.clearName, call: r.call,
 		}
 		c.Written, c.Listens = item.Name.Value, r.task.listens
 		d.serial++
@@ -176,11 +188,6 @@ func (s Stages) Read(section Section, skip func(outline.Item) bool, visit func(*
 		}
 		visit(c)
 	}
-	if taken := d.taken; section.Scope.IsClosed() && section.Off != "" { // an instance has its own namespace
-		d.taken = map[model.Ref]bool{}
-		defer func() { d.taken = taken }()
-	}
-	d.decodeSection(section)
 }
 
 // Add decodes a declaration with its type, and appends the resource to the entries.
@@ -200,7 +207,7 @@ func (s Stages) Add(c *Declaration) {
 	}
 	since := d.sink.Mark()
 	r := resource{each: frame.Item, found: c.Found, wrong: c.wrong, off: c.Off, settings: c.Settings, waiting: c.waiting, unevaluated: c.digest}
-	r.mergedDefaults, r.clearName = c.mergedDefaults, c.clearName
+	r.mergedDefaults, r.clearName, r.call = c.mergedDefaults, c.clearName, c.call
 	d.finish(frame, c.Vocabulary, c.properties, &r)
 	if c.Off != "" {
 		d.sink.DropComputedSince(since)

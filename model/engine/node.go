@@ -70,6 +70,9 @@ func (w *walk) recallLastState(n int) string {
 	if s := w.nodes[n].setback; s != nil && s.result.Acted {
 		return s.result.LastState
 	}
+	if w.findLaterCall(n) != nil {
+		return ""
+	}
 	return w.plan.Memory.LastStateOf(&w.m.Resources[n])
 }
 

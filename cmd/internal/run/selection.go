@@ -1,6 +1,7 @@
 package run
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -31,6 +32,7 @@ func SelectResources(all []*scope.Project, s model.Selection) model.Selection {
 		refused = exit.Refuse(exit.Usage, "no resource in %s has the tag %q%s",
 			strings.Join(paths, ", "), tags[0], suggestName(tags[0], known, "settle list shows tags"))
 	}
+	refused = cmp.Or(refused, refuseWithoutValue(manifests, s.Only))
 	for _, l := range all {
 		if refused != nil {
 			l.Refuse(refused)

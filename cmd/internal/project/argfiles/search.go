@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 
 	"github.com/settle-cm/settle/cmd/internal/git"
@@ -17,23 +18,36 @@ import (
 //
 // It refuses a manifest further up that belongs to another user. Anyone who can write to a parent directory, such as /tmp,
 // could otherwise choose the commands that run.
-func FindNearest() (string, error) {
-	path := findUpTo(git.FindTop("."), DefaultManifest)
+//
+// outer has the further manifests up to that root, the nearest first, without the files of other users.
+func FindNearest() (nearest string, outer []string, err error) {
+	all := listUpTo(git.FindTop("."), DefaultManifest)
 	switch {
-	case path == "" || path == DefaultManifest:
-		return DefaultManifest, nil
-	case belongsToOther(path):
-		return "", fmt.Errorf("%s belongs to another user: if you trust it, name it with -f %s", path, shelltext.Quote(path))
+	case len(all) == 0:
+		return DefaultManifest, nil, nil
+	case all[0] != DefaultManifest && belongsToOther(all[0]):
+		return "", nil, fmt.Errorf("%s belongs to another user: if you trust it, name it with -f %s", all[0], shelltext.Quote(all[0]))
 	}
-	return path, nil
+	return all[0], slices.DeleteFunc(all[1:], belongsToOther), nil
 }
 
-// findUpTo returns the nearest file with one of the names, in the working directory or above it up to the directory top.
-// If top is "", it searches only the working directory. It returns "" if there is no such file. Like git, it follows the
-// real parents, not the parents of a symlink in $PWD.
+// findUpTo returns the first result of listUpTo, or "".
 func findUpTo(top string, names ...string) string {
-	if name := findIn(".", names); name != "" || top == "" {
-		return name
+	if all := listUpTo(top, names...); len(all) > 0 {
+		return all[0]
+	}
+	return ""
+}
+
+// listUpTo returns a file with one of the names for the working directory and for each directory above it up to top, the
+// nearest first. If top is "", it searches only the working directory. Like git, it follows the real parents, not the parents of
+// a symlink in $PWD.
+func listUpTo(top string, names ...string) (paths []string) {
+	if name := findIn(".", names); name != "" {
+		paths = append(paths, name)
+	}
+	if top == "" {
+		return paths
 	}
 	up := ""
 	for dir := git.Resolve("."); dir != top && dir != filepath.Dir(dir); {
@@ -45,9 +59,9 @@ func findUpTo(top string, names ...string) string {
 		if git.Resolve(up) != dir { // filepath.Abs removes .. from $PWD, which would lead to the parent of a symlink
 			up = dir
 		}
-		return filepath.Join(up, name)
+		paths = append(paths, filepath.Join(up, name))
 	}
-	return ""
+	return paths
 }
 
 // findIn returns the first of the names that exists in dir, or "".

@@ -41,7 +41,7 @@ func TestFindNearest(t *testing.T) {
 				t.Skip("the temporary directory is in a checkout")
 			}
 			t.Chdir(filepath.Join(root, "a/b"))
-			if got, err := FindNearest(); got != c.want || err != nil {
+			if got, _, err := FindNearest(); got != c.want || err != nil {
 				t.Errorf("got %q, %v; want %q", got, err, c.want)
 			}
 		})
@@ -58,7 +58,7 @@ func TestFindNearestThroughSymlink(t *testing.T) {
 			t.Fatal(err)
 		}
 		t.Chdir(filepath.Join(root, c.dir))
-		if got, err := FindNearest(); got != c.want || err != nil {
+		if got, _, err := FindNearest(); got != c.want || err != nil {
 			t.Errorf("in %s: got %q, %v; want %q", c.dir, got, err, c.want)
 		}
 	}
@@ -78,14 +78,14 @@ func TestFindNearestRefusesOtherOwner(t *testing.T) {
 		}
 		t.Chdir(filepath.Join(root, "src"))
 		t.Setenv("SUDO_UID", "")
-		if _, err := FindNearest(); err == nil || !strings.Contains(err.Error(), "-f ../settle.yaml") {
+		if _, _, err := FindNearest(); err == nil || !strings.Contains(err.Error(), "-f ../settle.yaml") {
 			t.Errorf("%s of another user: got %v", owned, err)
 		}
 		if err := explainMissingDefault(); !strings.Contains(err.Error(), "another user") {
 			t.Errorf("%s of another user: got %v", owned, err)
 		}
 		t.Setenv("SUDO_UID", "4242")
-		if _, err := FindNearest(); err != nil {
+		if _, _, err := FindNearest(); err != nil {
 			t.Errorf("%s of the user who ran sudo: got %v", owned, err)
 		}
 	}

@@ -102,7 +102,9 @@ func applyCounts(r *model.Report) string {
 func statusCounts(r *model.Report, statuses ...model.Status) []string {
 	var parts []string
 	for _, s := range statuses {
-		if n := r.Summary.Count[s]; n > 0 || s == model.Stable {
+		if n := r.Summary.Count[s]; s == model.Stable {
+			parts = append(parts, fmt.Sprintf("%d %s", n-countUncalledTasks(r), statusText(s)))
+		} else if n > 0 {
 			parts = append(parts, fmt.Sprintf("%d %s", n, statusText(s)))
 		}
 		if s == model.Failed && r.Summary.Ignored > 0 {
@@ -110,6 +112,16 @@ func statusCounts(r *model.Report, statuses ...model.Status) []string {
 		}
 	}
 	return parts
+}
+
+// countUncalledTasks returns how many of the unchanged resources are tasks that the run has not selected.
+func countUncalledTasks(r *model.Report) (count int) {
+	for i := range r.Resources {
+		if o := &r.Resources[i]; o.IsUncalledTask && o.Status == model.Stable {
+			count++
+		}
+	}
+	return count
 }
 
 // countOwed returns how many resources are owed a refresh. One refresh of a resource

@@ -14,6 +14,8 @@ type index struct {
 	byName   map[string][]int             // the resources by id, by alias, and by the id of a role instance
 	closers  map[*model.CommandPair][]int // the closers of each pair
 	position []int                        // of each resource in whole.Order
+
+	leadsToList []bool // the results of hasLists; nil until it is called
 }
 
 // indexOf returns the index of whole. It keeps the index until the manifest is loaded again.

@@ -1,0 +1,202 @@
+package decode
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/kballard/go-shellquote"
+	"gopkg.in/yaml.v3"
+
+	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/manifests/parse"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/budget"
+	"github.com/settle-cm/settle/model/secret"
+	"github.com/settle-cm/settle/model/spelling"
+	"github.com/settle-cm/settle/model/value"
+)
+
+// This file reads a reference such as `build os=darwin`, and has that call decoded.
+
+// maxCallDepth ends a task that calls itself with ever new values.
+const maxCallDepth = 32
+
+// linkedCall is a call with values that is decoded.
+type linkedCall struct {
+	values map[string]string
+	depth  int // how many calls with values lead to it
+}
+
+// findItem returns the node of a reference, or nil if the declaration does not write it, as with a default.
+func findItem(at site) *yaml.Node {
+	if at.from == nil {
+		return nil
+	}
+	n := parse.Lookup(at.from.properties, at.subject.Property)
+	if n == nil {
+		return nil
+	}
+	for _, item := range append([]*yaml.Node{n}, n.Content...) {
+		if item = parse.Target(item); item.Kind == yaml.ScalarNode && at.from.Frame.File.Pos(item) == at.pos {
+			return item
+		}
+	}
+	return nil
+}
+
+// splitCall returns the words of a reference, at least one. It splits them as a shell does, and an inserted value stays one word.
+// A reference that is a single expression is split after it is evaluated.
+func (k *linker) splitCall(ref model.Ref, at site) []string {
+	if !strings.Contains(ref.Name, " ") || k.recipes[at.namespace()+ref.Name] != nil {
+		return []string{ref.Name}
+	}
+	text, inserted := ref.Name, []string(nil)
+	if n := findItem(at); n != nil && strings.Contains(value.AsPattern(n.Value), " ") {
+		text, inserted = k.blankValues(n, at)
+	}
+	words, err := shellquote.Split(strings.TrimPrefix(text, "exec#"))
+	if err != nil || len(words) == 0 {
+		return []string{ref.Name}
+	}
+	for i, word := range words {
+		parts := strings.Split(word, model.PlaceholderByte)
+		for j := 1; j < len(parts) && len(inserted) > 0; j++ {
+			parts[j], inserted = inserted[0]+parts[j], inserted[1:]
+		}
+		words[i] = strings.Join(parts, "")
+	}
+	return words
+}
+
+// blankValues returns the text of n with model.PlaceholderByte in place of each expression, and the values of these.
+func (k *linker) blankValues(n *yaml.Node, at site) (text string, inserted []string) {
+	var blanked strings.Builder
+	frame := at.from.call.frameFor(at.from.Frame.In(at.subject.Property))
+	parts, _ := value.Parse(n.Value) // it is read already, so it is valid
+	for _, p := range parts {
+		if p.Expr == nil {
+			blanked.WriteString(p.Text)
+			continue
+		}
+		result, _, _ := k.env.Evaluate(frame, withText(n, p.Text))
+		put, _ := value.Text(result)
+		inserted = append(inserted, put)
+		blanked.WriteString(model.PlaceholderByte)
+	}
+	return blanked.String(), inserted
+}
+
+// refuseValues reports a reference that passes NAME=VALUE to a command of the namespace that has no `vars`.
+func (k *linker) refuseValues(namespace string, words []string, at site) (isRefused bool) {
+	if len(words) < 2 || !k.declared["exec#"+namespace+words[0]] {
+		return false
+	}
+	name, _, isAssignment := model.CutAssignment(words[1])
+	if isAssignment {
+		k.refuse(at.subject, at.pos, nil, namespace+words[0]+" has no variable "+name, "declare it under the vars of that task")
+	}
+	return isAssignment
+}
+
+// linkCall returns the id of the call of t with these words.
+func (k *linker) linkCall(t *recipe, words []string, at site) string {
+	s, id := t.signature, "exec#"+t.signature.Task
+	standsForAll := slices.Contains([]string{"covers", entry.Pins, "before", entry.Closes}, at.subject.Property)
+	if standsForAll && len(words) == 0 {
+		return id
+	}
+	b, err := s.Bind(words)
+	advice := model.Advice{Suggestion: "write " + s.String()}
+	switch {
+	case err != nil:
+		advice = model.Advice{Message: err.Error()}
+	case len(b.Others) > 0:
+		name, _, _ := model.CutAssignment(b.Others[0])
+		advice.Message = s.Task + " has no variable " + name
+		advice.Suggestion = cmp.Or(entry.DidYouMean(spelling.Suggest(name, s.ListNames())), advice.Suggestion)
+	case len(b.Rest) > 0:
+		advice.Message = "the call of " + s.Task + " has a word that is no required value"
+		advice.Suggestion += ", and one call in each item"
+	case s.FindMissing(b.Values) != nil:
+		advice = s.AdviseOnMissing(b.Values)
+	case at.isSample():
+		return id
+	default:
+		return k.addCall(t, b.Values, at)
+	}
+	k.refuse(at.subject, at.pos, nil, advice.Message, advice.Suggestion)
+	return k.addUnlinked(s)
+}
+
+// addUnlinked returns an id for a call that is refused. References to it cause no further error.
+func (k *linker) addUnlinked(s *model.Signature) string {
+	ref := model.Ref{Type: "exec", Name: s.Task + " …"}
+	k.addUnread(ref)
+	return ref.String()
+}
+
+// addCall returns the id of the call of t with these values, and decodes that call if it is new.
+func (k *linker) addCall(t *recipe, values map[string]string, at site) string {
+	s, call := t.signature, t.signature.Call(values)
+	if len(call.Values) == 0 {
+		return "exec#" + s.Task
+	}
+	shown := k.hideSecrets(t, call.Values)
+	id, depth := "exec#"+s.Spell(shown), k.measureDepth(at.from)+1
+	switch known := k.calls[id]; {
+	case known != nil && maps.Equal(known.values, call.Values):
+		return id
+	case known != nil:
+		k.refuse(at.subject, at.pos, nil, "two calls of "+s.Task+" differ only in a secret, which is no part of their names",
+			"give the task another variable that tells them apart")
+	case depth > maxCallDepth:
+		k.refuse(at.subject, at.pos, nil, s.Task+" calls itself with ever new values", "write a loop in its command")
+	case k.sink.Count() == 0 && k.sink.Spend(at.pos, budget.Resources, 1): // after an error, each further call may repeat it
+		k.calls[id], k.callsOf["exec#"+s.Task] = &linkedCall{call.Values, depth}, append(k.callsOf["exec#"+s.Task], id)
+		first := len(k.all)
+		k.decodeCall(t, call, shown, at.pos)
+		for _, c := range k.all[first:] { // also the commands in its list
+			c.depth = depth
+		}
+		return id
+	}
+	return k.addUnlinked(s)
+}
+
+func (k *linker) measureDepth(from *Declaration) int {
+	if from == nil {
+		return 0
+	}
+	return from.depth
+}
+
+// hideSecrets returns the values with *** in place of secrets, because the name of a call is stored and printed without redaction.
+func (k *linker) hideSecrets(t *recipe, values map[string]string) map[string]string {
+	shown := map[string]string{}
+	for name, text := range values {
+		k.env.AddCommandCredentials(text)
+		if k.env.IsSecretParameter(t.item.Vars, name) {
+			shown[name] = "***"
+			continue
+		}
+		var contained []string
+		for _, known := range slices.Concat(k.env.SecretValues(k.Secrets), k.listTokens(name+"="+text)) {
+			if strings.Contains(text, known) {
+				k.env.HideText(known)
+				contained = append(contained, known)
+			}
+		}
+		redactor, _ := secret.New(contained)
+		shown[name] = secret.HideInCommand(redactor.Redact(text))
+	}
+	return shown
+}
+
+func (k *linker) listTokens(pair string) []string {
+	if k.ListTokens == nil {
+		return nil
+	}
+	return k.ListTokens(pair)
+}
