@@ -86,8 +86,8 @@ var Common = []Property{
 
 After a rename, give the old name as alias. Refreshes owed to the old name, and the record of an unfinished attempt, then apply to the renamed resource.`,
 		Example: "reload-httpd"},
-	{Name: "for_each", Kind: AnyValue, Meaning: "a list or a map: one resource for each of its items, with ${each.key} and ${each.value}",
-		More:    `In a list the key is the item's number, from 0. In a map it is the item's key. Names must differ, so use one of the two values in the name. References use the resulting names, or a * for all of them: file#site-*. When a when without each is false, the list need not exist. ${files("sites/*.conf")} lists the files of the project that match a pattern; write files(PATTERN, []) if there may be none.`,
+	{Name: "for_each", Kind: AnyValue, Meaning: "a list or a map: one resource for each of its items, with ${each.key}, ${each.value} and ${each.stem}",
+		More:    `In a list the key is the item's number, from 0. In a map it is the item's key. The stem is the value without its last extension: src/main for src/main.c. Names must differ, so use one of these values in the name. References use the resulting names, or a * for all of them: file#site-*. When a when without each is false, the list need not exist. ${files("sites/*.conf")} lists the files of the project that match a pattern; write files(PATTERN, []) if there may be none.`,
 		Example: "[web1, web2]"},
 	{Name: "description", Kind: Text, Meaning: "shown by plan, list and reports", Example: "restart the web server"},
 	{Name: "tags", Kind: Lines, Meaning: "labels for --tags and --skip-tags",
@@ -96,7 +96,7 @@ After a rename, give the old name as alias. Refreshes owed to the old name, and 
 	{Name: "when", Kind: Condition, Meaning: "a condition over var, env and host that says which machines the resource is for",
 		More: `When it is false, settle does not check the resource. The resource is unchanged and its reason says why, resources that require it run, and its subscribers are not refreshed. Refreshes that are owed to it stay owed, but what changes while the condition is false owes it nothing, also when the condition is true later: to postpone a refresh, use --skip-tags. Conditions are evaluated before anything runs. For anything that may change during a run, use onlyif and unless.
 
-var.NAME is a variable, env.NAME an environment variable ("" when unset) and host.NAME a fact of the machine. With for_each there are also each.key and each.value. Operators: == != < <= > >=, in, contains, startsWith, endsWith and matches (a regular expression), joined by and, or and not. version("1.10") > version("1.9") compares versions, and < between two texts is an error. A ? B : C chooses a value, and A ?? B is B when A is missing. An unknown name is an error.
+var.NAME is a variable, env.NAME an environment variable ("" when unset) and host.NAME a fact of the machine. With for_each there are also each.key, each.value and each.stem. Operators: == != < <= > >=, in, contains, startsWith, endsWith and matches (a regular expression), joined by and, or and not. version("1.10") > version("1.9") compares versions, and < between two texts is an error. A ? B : C chooses a value, and A ?? B is B when A is missing. An unknown name is an error.
 
 Functions, here and in ${…}: len, string, int, float and version; for numbers abs, ceil, floor, round, min and max; for strings lower, upper, replace, split, trim, trimPrefix, trimSuffix, hasPrefix, hasSuffix, regexReplace, regexFind and regexEscape; for paths dirname and basename; for encodings toJSON, fromJSON, toBase64, fromBase64, urlencode and sha256; for lists join, concat, flatten, sort, uniq, first, last, all, any, none, one, count, filter, find and map; for maps get, keys and values.`,
 		Example: `host.family == "debian" and var.env != "test"`},

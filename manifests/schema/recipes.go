@@ -1,12 +1,28 @@
 package schema
 
-import "github.com/settle-cm/settle/model"
+import (
+	"maps"
+
+	"github.com/settle-cm/settle/model"
+)
 
 var recipesKey = model.Property{
 	Name: "tasks", Kind: model.AnyValue, Meaning: "commands that settle task runs by name, and that an apply leaves alone",
 	More: `A map from names to tasks. Each task is an exec with provider: shell and on_request: true. ` +
 		`A string is its command, a list its steps, and a map has the properties of an exec. ` +
 		`A map with require and no command is a group. The comment line above a name is the default description.
+
+The vars of a task are its parameters. They are declared like the manifest's, and one without a default is required, ` +
+		`unless it has required: false. They are visible only in that task and in the commands of its list. ` +
+		`An item of require or of a list passes values as the command line does: build os=darwin. An inserted value stays one word.
+
+Each set of values is a task of its own, named like build os=darwin, without the values that equal their default. ` +
+		`The name has *** in place of a secret. Under covers, pins and before, the name of a task stands for all its calls. ` +
+		`A pattern matches no call with values, and is refused if it matches a task with a required variable. ` +
+		`An opener or a closer cannot have vars.
+
+An item of a list can be a map with command. Reports call it like dist (3). ` +
+		`It cannot have alias, closes, for_each, name, steps or vars.
 
 A task runs its require in the listed order. It splits a literal string under arguments into words; ` +
 		`a single ${…} stays one word, unless its value is a list. ` +
@@ -17,10 +33,30 @@ A task runs its require in the listed order. It splits a literal string under ar
 // describeRecipes returns the schema of the key `tasks`.
 func describeRecipes() object {
 	refused := object{"enum": list("subscribe", "notify", "refreshonly", "on_request")}
-	long := object{"type": "object", "allOf": list(ref("exec.properties")), "propertyNames": object{"not": refused}}
-	steps := object{"type": "array", "items": ref("text"), "minItems": 1}
+	long := object{"type": "object", "allOf": list(ref("task.properties")), "propertyNames": object{"not": refused}}
+	steps := describeTaskList()
 	return object{
 		"type": list("object", "null"), "propertyNames": object{"pattern": oneLine, "not": object{"const": Reserved}},
 		"additionalProperties": object{"anyOf": list(ref("command"), steps, long)},
 	}
+}
+
+// describeTaskList returns the schema of a task's `steps`.
+func describeTaskList() object {
+	command := object{"type": "object", "allOf": list(ref("exec.properties")), "required": list("command")}
+	return object{"type": "array", "items": object{"anyOf": list(ref("text"), command)}, "minItems": 1}
+}
+
+// describeTask returns the schema of a task that is a map. properties has the schemas of the properties of an exec.
+func describeTask(properties object) object {
+	properties = maps.Clone(properties)
+	properties["vars"] = withText(describeVars(), "the parameters of the task; one without a default is required")
+	properties["steps"] = object{"anyOf": list(properties["steps"], describeTaskList())}
+	return closed(properties)
+}
+
+// describeNamespaces returns the schema of a map from names to includes. file is the schema of one include.
+func describeNamespaces(file object) object {
+	name := object{"pattern": "^[A-Za-z0-9_-]+$", "not": object{"enum": list("file", "vars", "when", "for_each")}}
+	return object{"type": "object", "minProperties": 1, "propertyNames": name, "additionalProperties": file}
 }

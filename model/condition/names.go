@@ -16,7 +16,7 @@ import (
 )
 
 // Names are the names that a condition can use: var.NAME, env.NAME, host.NAME, and
-// each.key and each.value within for_each. The functions are called only for the
+// each.key, each.value and each.stem within for_each. The functions are called only for the
 // names that the condition uses. Values are strings, bools, ints, float64s, []any
 // and map[string]any.
 type Names struct {

@@ -16,7 +16,7 @@ import (
 // taskProject is a script that writes a project with a refresh, a cleanup and a deployment with a check. After its effect,
 // a command fails if the file ../fail-NAME exists, and kills settle if ../kill-NAME exists. $BUILD is the value of
 // `on_request` for the deployment. The task commit calls settle task inside the pair. The task gate keeps the lock until a
-// second call waits for it or has ended.
+// second call waits for it or has ended. The tasks compile, publish and promote take values.
 const taskProject = `git init -q; echo 0 | tee conf >schema; echo good-0 | tee app ../served >../live; : >../log
 echo 'if [ -e ../kill-$name ]; then kill -9 $PPID $$; fi; test ! -e ../fail-$name' >end
 echo 'settle task test:unit; settle task --force deploy; test $? = 75 || touch ../nested' >hook
@@ -48,6 +48,19 @@ tasks:
   commit: {command: sh hook || true; name=commit; . ./end, undo: skip, require: down}
   ship: [config, reload, migrate, deploy, "test:*"]
   release: {require: [lint, deploy]}
+  compile:
+    vars: {os: linux}
+    command: cp conf ../bin-\${var.os}; name=compile; . ./end
+    inputs: conf
+    generates: ../bin-\${var.os}
+    undo: skip
+  publish:
+    vars: {tag: null}
+    command: echo \${var.tag} >../published; name=publish; . ./end
+    inputs: end
+    undo: skip
+  promote: {vars: {tag: null}, steps: [compile os=mac, publish v1, "publish \${var.tag}"]}
+  announce: {command: "true", undo: skip, require: promote v3}
   gate:
     command: touch ../entered; until grep -q waiting ../out || test -e ../ended; do sleep 0.02; done
     concurrent: false
@@ -59,7 +72,8 @@ git add -A; ` + commitAll
 // TestTasksLoseNothing mixes settle task and settle apply with edits, failures and kills. A refresh or a cleanup must be
 // done or owed after each call. A release that breaks a working site must be rolled back by the next run that checks it, and
 // must not be deployed again. The calls include steps, concurrent commands, nested calls and calls that wait for the lock.
-// A nested call must never deploy, and a single call that succeeds must have reloaded what it has deployed.
+// A nested call must never deploy, and a single call that succeeds must have reloaded what it has deployed. It must
+// also leave the last tag that it has named published, and the builds that it has named current.
 func TestTasksLoseNothing(t *testing.T) {
 	if _, err := exec.LookPath("git"); err != nil {
 		t.Skip(err)
@@ -92,7 +106,8 @@ func (h *buildHistory) editTaskProject(n int) {
 // chooseNames returns up to three random names for settle task.
 func (h *buildHistory) chooseNames() (names string) {
 	for n := h.random.IntN(3); n >= 0; n-- {
-		names += " " + h.choose("lint", "config", "reload", "migrate", "deploy", "release", "all", "ship", "ship", "test:live", "commit")
+		names += " " + h.choose("lint", "config", "reload", "migrate", "deploy", "release", "all", "ship", "ship", "test:live", "commit",
+			"compile", "compile os=mac", "publish v1", "publish v2", "publish tag=v2", "promote v2", "announce")
 	}
 	return names
 }
@@ -100,7 +115,10 @@ func (h *buildHistory) chooseNames() (names string) {
 // oneCall runs settle with $call. twoCalls does so while an earlier call, with the names $first, has the lock.
 const (
 	oneCall = `cp ../live ../before; code=0; settle $call >../out 2>&1 || code=$?; cat ../out
-		case $code in 0) cmp -s ../before ../live || cmp ../live ../served ;; 1 | 137) ;; *) exit 1 ;; esac`
+		case $code in 0) cmp -s ../before ../live || cmp ../live ../served; ` + checkValues + ` ;; 1 | 137) ;; *) exit 1 ;; esac`
+	checkValues = `tag=$(echo "$call" | sed 's/announce/v3/g' | grep -o 'v[123]' | tail -n 1 || true)
+		test -z "$tag" || grep -qx "$tag" ../published
+		case $call in *os=mac* | *promote* | *announce*) cmp conf ../bin-mac ;; esac`
 	twoCalls = `rm -f ../entered ../ended; : >../out
 		settle task gate $first >../first 2>&1 & pid=$!
 		until test -e ../entered || ! kill -0 $pid; do sleep 0.02; done
@@ -115,7 +133,8 @@ func (h *buildHistory) callWithFault() {
 	if h.random.IntN(4) > 0 {
 		call, script = "task"+h.chooseNames(), h.choose(oneCall, oneCall, twoCalls)
 	}
-	fault := h.choose("none", "fail", "kill") + "-" + h.choose("lint", "config", "reload", "down", "migrate", "up", "deploy", "unit", "live", "commit")
+	fault := h.choose("none", "fail", "kill") + "-" + h.choose("lint", "config", "reload", "down", "migrate", "up", "deploy", "unit", "live", "commit",
+		"compile", "publish")
 	h.mustRun(fmt.Sprintf("touch ../%[1]s; call='%s'; first='%s'; %s; rm ../%[1]s", fault, call, h.chooseNames(), script))
 	h.mustRun("! grep -q '1 check failed' ../out || grep -q good ../live")
 	h.mustRun(`settle owed >../owed
