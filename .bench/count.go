@@ -16,10 +16,7 @@ import (
 type counts struct{ programs, opens, syncs int }
 
 // countedMore maps cases that may exceed the last release's counts to the reason. Empty it after a release.
-var countedMore = map[string]string{
-	"helpers":    "provision reads its policy directories and its configuration, to find its own policies and a missing CA",
-	"large-file": "a file that settle did not write is backed up before it is replaced",
-}
+var countedMore = map[string]string{}
 
 // trace returns p's command line wrapped in strace, which writes its counts to file.
 func (p *program) trace(file string) []string {

@@ -9,7 +9,7 @@ import (
 )
 
 // version is the version of settle-fleet. A release sets it with -ldflags "-X main.version=…".
-var version = "0.12.0"
+var version = "0.13.0"
 
 // Exit codes. They mean the same as those of settle.
 const (

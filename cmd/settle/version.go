@@ -6,7 +6,7 @@ import (
 )
 
 // version is the version of settle. A release sets it with -ldflags "-X main.version=…".
-var version = "0.12.0"
+var version = "0.13.0"
 
 type versionCommand struct {
 	JSON bool `name:"json" help:"Print a JSON document with version, commit, date and Go version."`

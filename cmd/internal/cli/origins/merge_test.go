@@ -33,6 +33,7 @@ func TestEachReleasedCatalogueHasTheRoleThatWasCopied(t *testing.T) {
 		"sha256:077fd24b01857e8be81cd2514e34e5243c246699f1262bcc5a6cf80380cbe707", // by 0.9.0
 		"sha256:077fd24b01857e8be81cd2514e34e5243c246699f1262bcc5a6cf80380cbe707", // by 0.10.0
 		"sha256:077fd24b01857e8be81cd2514e34e5243c246699f1262bcc5a6cf80380cbe707", // by 0.11.0
+		"sha256:c2540a352416c327c14c99cf24e1ccd9004ab1e57036b21d7cdccca27694e8b1", // by 0.12.0
 	}
 	var kept []string
 	for _, roles := range catalogue.ListReleased() {
