@@ -16,18 +16,26 @@ type initCommand struct{}
 func (*initCommand) Help() string {
 	return `Creates a commented settle.yaml in this directory, and .settle.schema.json, with which editors complete and check it. Exits 73 when one of them exists already.
 
-Example:
+Beside go.mod, package.json, a justfile, a Taskfile or a Makefile, the manifest has tasks: Go's usual commands, the package's scripts, or a call of just, task or make. Otherwise it has two example resources.
 
-    settle init && settle plan`
+Examples:
+
+    settle init && settle plan
+    settle init && settle task    # beside go.mod`
 }
 
 func (c *initCommand) run(a *app) []exit.Ending {
-	made, err := starter.Make(manifests.Schema(typetable.ShippedTypes()), a.hasState)
+	tasks := starter.ComposeTasks()
+	made, err := starter.Make(manifests.Schema(typetable.ShippedTypes()), tasks, a.hasState)
 	if err != nil {
 		return a.printRefusal(&exit.Refusal{Code: exit.Unwritten, Err: err})
 	}
+	next := "settle plan, settle apply"
+	if tasks != "" {
+		next = "settle task, settle help tasks"
+	}
 	if !a.Quiet {
-		a.print([]byte("made " + strings.Join(made, " and ") + "\nnext: settle plan, settle apply\n"))
+		a.print([]byte("made " + strings.Join(made, " and ") + "\nnext: " + next + "\n"))
 	}
 	return nil
 }

@@ -16,6 +16,12 @@ import (
 // An editor has nothing to say of the manifest that settle init makes.
 func TestStarterFitsItsSchema(t *testing.T) {
 	t.Parallel()
+	wantValid(t, fmt.Appendf(nil, firstManifest, "web"))
+}
+
+// wantValid checks a manifest against the schema that editors get.
+func wantValid(t *testing.T, manifest []byte) {
+	t.Helper()
 	parsed, err := jsonschema.UnmarshalJSON(bytes.NewReader(manifests.Schema(resources.Types(resources.World{}))))
 	if err != nil {
 		t.Fatal(err)
@@ -29,7 +35,7 @@ func TestStarterFitsItsSchema(t *testing.T) {
 		t.Fatal(err)
 	}
 	var tree any
-	if err := yaml.Unmarshal(fmt.Appendf(nil, firstManifest, "web"), &tree); err != nil {
+	if err := yaml.Unmarshal(manifest, &tree); err != nil {
 		t.Fatal(err)
 	}
 	text, err := json.Marshal(tree)

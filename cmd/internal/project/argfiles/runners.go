@@ -1,6 +1,7 @@
 package argfiles
 
 import (
+	"os"
 	"path/filepath"
 	"slices"
 
@@ -40,4 +41,20 @@ func AdviseOnRunnerFile(path string) model.Advice {
 		}
 	}
 	return model.Advice{}
+}
+
+// FindRunnerFile returns the name of the working directory's "Makefile", "justfile" or "Taskfile", in any spelling that
+// its tool accepts. It returns "" if there is no file of that kind.
+func FindRunnerFile(kind string) string {
+	for _, file := range runnerFiles {
+		if file.kind != kind {
+			continue
+		}
+		for _, name := range file.names {
+			if info, err := os.Stat(name); err == nil && info.Mode().IsRegular() {
+				return name
+			}
+		}
+	}
+	return ""
 }
