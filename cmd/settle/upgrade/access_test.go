@@ -46,3 +46,33 @@ func TestTheFirstRunClosesNoAccess(t *testing.T) {
 		m.Shell(s, "test -s /home/ci/.ssh/authorized_keys; test ! -e /etc/sudoers.d/ben")
 	})
 }
+
+func TestRecordedAccessEndsWithItsDeclaration(t *testing.T) {
+	const apply = "settle apply --detailed-exitcode keys/settle.yaml"
+	eachReleaseWith(t, "keys", func(s site) {
+		s.run(2, "sed -i '/- left:/d; /- sudo:/d; /- key:/d' keys/settle.yaml && "+apply)
+		s.wantOutput("find keys -type f | LC_ALL=C sort", "keys/left.conf\nkeys/settle.yaml\nkeys/stays.conf\n")
+	})
+}
+
+func TestTheFirstRunClosesRecordedAccess(t *testing.T) {
+	machine.Require(t)
+	eachReleaseWith(t, "granted", func(s site) {
+		m := machine.StartOffline(s)
+		m.Install(s, "sudo ufw")
+		if err := os.CopyFS(filepath.Join(m.Share, "granted"), os.DirFS(filepath.Join(s.dir, "granted"))); err != nil {
+			s.Fatal(err)
+		}
+		m.Shell(s, "bash /share/granted/server.sh load")
+		m.Shell(s, "/share/settle apply --state-dir /var/lib/left-open /share/granted/settle.yaml")
+		for _, closed := range []string{
+			"test ! -e /etc/sudoers.d/ben",
+			"test ! -s /home/ci/.ssh/authorized_keys",
+			"test ! -s /home/deploy/.ssh/authorized_keys",
+			`test -n "$(getent shadow ben | cut -d: -f8)"`, // the account has expired
+			`test "$(grep -c 'tuple.* 5432 ' /etc/ufw/user.rules)" = 1 && grep -q 'tuple.* 203.0.113.10' /etc/ufw/user.rules`,
+		} {
+			m.Shell(s, closed)
+		}
+	})
+}

@@ -15,8 +15,16 @@ import (
 func (s site) checkStateIsKnown() {
 	s.Helper()
 	dirs, _ := filepath.Glob(filepath.Join(s.dir, "hosts", "*", "state")) // the pattern is valid
+	for _, name := range []string{"travels/.settle-state", "dropped/state"} {
+		if s.has(name) {
+			dirs = append(dirs, filepath.Join(s.dir, name))
+		}
+	}
 	for _, dir := range append(dirs, filepath.Join(s.dir, "state")) {
 		err := fs.WalkDir(os.DirFS(dir), ".", func(name string, d fs.DirEntry, err error) error {
+			if name == ".gitignore" { // settle creates it in .settle-state, and never reads it
+				return nil
+			}
 			if err == nil && !d.IsDir() && !journal.IsOwn(name) {
 				s.Errorf("providers/journal/entries.go lacks %s", name)
 			}

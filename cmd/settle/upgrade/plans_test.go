@@ -53,11 +53,24 @@ func TestASavedPlanIsApplied(t *testing.T) {
 // The manifest lacks the key edition, and the recorded plan was reviewed under the previous rules.
 func TestOnlyANewSavedPlanEndsTheStop(t *testing.T) {
 	eachReleaseWithValidPlans(t, func(s site) {
+		if s.hasPresentRules() {
+			s.Skip("the state of this release causes no stop")
+		}
 		if out := s.run(69, "settle apply --plan created.json"); !strings.Contains(out, stopMessage) || !s.has("created/second.conf") {
 			s.Errorf("it is refused for another cause, or too late:\n%s", out)
 		}
 		s.run(0, "settle plan created/settle.yaml --out created.json && settle apply --plan created.json")
 		s.wantOutput("cd created; ls; cat private.conf ../created.log", "current\nprivate.conf\nsettle.yaml\nthird\npassword=hidden\nkept=1\nadded=1\nreloaded\nreloaded\n")
+	})
+}
+
+func TestASavedPlanOfAManifestWithoutEditionIsApplied(t *testing.T) {
+	eachRelease(t, func(s site) {
+		if !s.hasPresentRules() {
+			s.Skip("the state of this release causes the stop")
+		}
+		s.run(0, "settle apply --plan created.json")
+		s.wantOutput("ls created", "current\nprivate.conf\nsettle.yaml\nthird\n")
 	})
 }
 

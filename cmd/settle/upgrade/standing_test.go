@@ -39,7 +39,8 @@ func TestTheAgeOfAFailureIsKnown(t *testing.T) {
 
 func TestAnOldFailureHoldsNoRemovalBack(t *testing.T) {
 	eachReleaseWithFacts(t, func(s site) {
-		s.run(1, "rm standing/broken && echo 'fail_fast: false' >>standing/settle.yaml && settle apply standing/settle.yaml")
+		s.run(0, "grep -q ^fail_fast: standing/settle.yaml || echo 'fail_fast: false' >>standing/settle.yaml")
+		s.run(1, "rm standing/broken && settle apply standing/settle.yaml")
 		s.wantOutput("ls standing", "settle.yaml\nstays.conf\n")
 	})
 }

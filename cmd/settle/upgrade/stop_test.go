@@ -20,6 +20,9 @@ func (s site) writeEdition(manifests ...string) {
 // stopMessage is a part of the one-time stop's refusal.
 const stopMessage = "0.11 or earlier made the last apply here"
 
+// hasPresentRules reports whether the release is 0.12 or later, whose state causes no stop.
+func (s site) hasPresentRules() bool { return s.has("travels") }
+
 // eachKeylessRelease is eachRelease for the recordings that have the folder keyless.
 func eachKeylessRelease(t *testing.T, test func(s site)) {
 	t.Helper()

@@ -9,7 +9,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// eachReleaseWithTasks is eachRelease for the releases since 0.10, which have `settle task` and the second start.
+// eachReleaseWithTasks is eachRelease for the releases since 0.10, which have `settle task`.
 func eachReleaseWithTasks(t *testing.T, test func(s site)) {
 	t.Helper()
 	eachRelease(t, func(s site) {
@@ -66,7 +66,7 @@ func TestTheOpenUndoRecordOfATaskIsContinued(t *testing.T) {
 }
 
 func TestAnOutputThatAKillLeftAsideIsKept(t *testing.T) {
-	eachReleaseWithTasks(t, func(s site) {
+	eachReleaseWith(t, "tasks/aside.yaml", func(s site) {
 		s.wantOutput("cat tasks/parser.c tasks/.settle-aside-*/parser.c~", "half\necho good\nmy own fix\n")
 		s.run(1, "settle apply tasks/aside.yaml") // the command leaves the edit untouched
 		s.wantOutput("cat tasks/parser.c; find tasks -name '.settle-aside-*'", "echo good\nmy own fix\n")

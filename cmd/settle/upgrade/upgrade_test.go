@@ -68,6 +68,17 @@ func eachRelease(t *testing.T, test func(s site)) {
 	}
 }
 
+// eachReleaseWith is eachRelease for the recordings that have a folder or file.
+func eachReleaseWith(t *testing.T, name string, test func(s site)) {
+	t.Helper()
+	eachRelease(t, func(s site) {
+		if !s.has(name) {
+			s.Skip("this recording lacks " + name)
+		}
+		test(s)
+	})
+}
+
 // isLastRelease reports whether .ci/release names a release.
 func isLastRelease(t *testing.T, release string) bool {
 	t.Helper()
@@ -82,8 +93,7 @@ func isLastRelease(t *testing.T, release string) bool {
 func (s site) run(want int, line string) string {
 	s.Helper()
 	c := exec.Command("unshare", "--map-root-user", "--mount", "sh", "-c", `mount --bind "$0" /mnt && cd /mnt && `+line, s.dir)
-	// All sites have the same path, and would otherwise share a private directory.
-	c.Env = append(os.Environ(), "SETTLE_STATE_DIR=/mnt/state", "XDG_STATE_HOME="+s.dir+".home")
+	c.Env = append(os.Environ(), "SETTLE_STATE_DIR=/mnt/state", "XDG_STATE_HOME="+s.locateStateHome())
 	out, err := c.CombinedOutput()
 	if _, exited := errors.AsType[*exec.ExitError](err); err != nil && !exited {
 		s.Fatal(err)
@@ -94,10 +104,27 @@ func (s site) run(want int, line string) string {
 	return string(out)
 }
 
+// locateStateHome returns the parent of the private directory, which is recorded since 0.12. Each earlier site gets an empty
+// parent, because all sites have the same path, and would otherwise share a private directory.
+func (s site) locateStateHome() string {
+	if s.has("home/state") {
+		return "/mnt/home/state"
+	}
+	return s.dir + ".home"
+}
+
 func (s site) wantOutput(line, want string) {
 	s.Helper()
 	if got := s.run(0, line); got != want {
 		s.Errorf("%s prints %q, want %q", line, got, want)
+	}
+}
+
+// wantMention is run for a command line whose output has to contain text.
+func (s site) wantMention(code int, line, text string) {
+	s.Helper()
+	if out := s.run(code, line); !strings.Contains(out, text) {
+		s.Errorf("the output of %s lacks %q:\n%s", line, text, out)
 	}
 }
 
@@ -201,13 +228,19 @@ func TestAMachineOfAFleetGoesOn(t *testing.T) {
 		}
 		identity := s.run(0, "cat fleet/agent/machine.json")
 		const agent = "settle-fleet agent --once --config fleet/fleet.yaml"
-		if out := s.run(69, agent); !strings.Contains(out, "release=web@1") || strings.Contains(out, "accepted") || !strings.Contains(out, stopMessage) {
-			s.Errorf("the agent does not go on with its release, which lacks the key edition:\n%s", out)
+		code, outcome := 69, stopMessage // the release lacks the key edition
+		summaries := []string{"1 changed, 1 unchanged", "0 changed, 2 unchanged"}
+		if s.hasPresentRules() {
+			code, outcome = 0, summaries[0]
+			summaries = summaries[1:]
+		}
+		if out := s.run(code, agent); !strings.Contains(out, "release=web@1") || strings.Contains(out, "accepted") || !strings.Contains(out, outcome) {
+			s.Errorf("the agent does not go on with its release:\n%s", out)
 		}
 		s.writeEdition("fleet/web/settle.yaml")
 		s.run(0, `ssh-keygen -q -t ed25519 -N '' -C '' -f key && echo "next@example.com $(cat key.pub)" >>allowed_signers`)
 		s.run(0, "settle-fleet publish fleet/web --name web --fleet demo --to fleet/releases --sign key --signers allowed_signers")
-		for _, summary := range []string{"1 changed, 1 unchanged", "0 changed, 2 unchanged"} {
+		for _, summary := range summaries {
 			if out := s.run(0, agent); !strings.Contains(out, "release=web@2 state=ok") || !strings.Contains(out, summary) {
 				s.Errorf("the agent does not deliver the owed refresh once:\n%s", out)
 			}
