@@ -56,15 +56,18 @@ var projects = map[string]struct {
 	"invalid JSON":              {map[string]string{"package.json": "{"}, []string{npmInstall}, "could not read the scripts"},
 	"hooks": {
 		map[string]string{"package.json": `{"scripts": {"dev": "a", "predev": "a", "postdev": "a", "prepare": "a", "install": "a", "preview": "a"}}`},
-		[]string{npmInstall, npmDev, `preview: npm run preview -- "$@"`}, "",
+		[]string{npmInstall, npmDev, `preview: npm run preview -- "$@"`},
+		"",
 	},
 	"unusual names": {
 		map[string]string{"package.json": `{"scripts": {"//": "a", "a b": "a", "$(a)": "a", "a:": "a", "a\n": "a", "b": 1, "null": "a", "defaults": "a"}}`},
-		[]string{npmInstall, `npm-defaults: npm run defaults -- "$@"`, `"null": npm run null -- "$@"`}, "because of their names: 4.",
+		[]string{npmInstall, `npm-defaults: npm run defaults -- "$@"`, `"null": npm run null -- "$@"`},
+		"because of their names: 4.",
 	},
 	"taken names": {
 		map[string]string{"Makefile": "", "package.json": `{"scripts": {"make": "a", "npm-make": "a"}}`},
-		[]string{`make: make "$@"`, npmInstall, `npm-make: npm run make -- "$@"`, `npm-npm-make: npm run npm-make -- "$@"`}, "",
+		[]string{`make: make "$@"`, npmInstall, `npm-make: npm run make -- "$@"`, `npm-npm-make: npm run npm-make -- "$@"`},
+		"",
 	},
 }
 
