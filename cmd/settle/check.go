@@ -111,7 +111,7 @@ func (c *checkCommand) askHosts(a *app, path string) (site health.SiteFaults, en
 
 // askMachine runs the stored health checks on this machine. If the command is refused, the result has no hosts.
 func (c *checkCommand) askMachine(a *app, path string) (health.SiteFaults, exit.Ending) {
-	world, name := scope.NewWorld(scope.WorldOptions{StateDir: c.StateDir}), c.Name
+	world, name := scope.NewWorld(scope.WorldOptions{StateDir: c.StateDir, EnvironSecrets: a.environSecrets}), c.Name
 	if c.Declaring != "" {
 		name = examine.FindDeclaring(world.StateDir, c.Declaring)
 	}
@@ -127,7 +127,7 @@ func (c *checkCommand) askMachine(a *app, path string) (health.SiteFaults, exit.
 	}
 	ctx, stop := a.signals.Watch(context.Background(), 0)
 	defer stop()
-	world.Run = o.Report.Run
+	world.Run, world.Redact = o.Report.Run, a.environSecrets.Stream // the state stores the output of a failed check
 	h := examine.FindFaults(ctx, o.Store, world, o.Report.Started, func(err error) { a.err.Warn("the age of new faults is not saved: " + err.Error()) })
 	if ctx.Err() != nil {
 		return health.SiteFaults{}, exit.Ending{Cause: context.Cause(ctx)}

@@ -54,5 +54,6 @@ func (e *Env) isInEnvironment(body *model.Body, name string) bool {
 		return true
 	}
 	inherits := !body.CleanEnv && !body.Has("user")
-	return inherits && slices.ContainsFunc(e.environ.List, func(pair string) bool { return strings.HasPrefix(pair, name+"=") })
+	hasName := func(pair string) bool { return strings.HasPrefix(pair, name+"=") }
+	return inherits && (slices.ContainsFunc(e.environ.List, hasName) || slices.ContainsFunc(body.Dotenv.ListEnviron(), hasName))
 }

@@ -66,7 +66,7 @@ func (e *Env) hideMisspelled(listed string) {
 	if len(listed) < minName || e.isVariableName(listed) {
 		return
 	}
-	for _, pair := range e.environ.List {
+	for _, pair := range slices.Concat(e.environ.List, e.ListDotenv()) {
 		name, text, _ := strings.Cut(pair, "=")
 		if similar, _ := spelling.Closest(listed, []string{name}, 2); similar != "" && len(text) >= minValue {
 			e.hide(text)
@@ -91,7 +91,8 @@ func splitReference(written string) (space, name string) {
 // isVariableName reports whether the manifest or the environment has a variable with the name.
 func (e *Env) isVariableName(name string) bool {
 	hasName := func(pair string) bool { return strings.HasPrefix(pair, name+"=") }
-	return len(e.findNamed(name)) > 0 || slices.ContainsFunc(e.environ.List, hasName) // Environ.Get would record a read
+	environ := slices.Concat(e.environ.List, e.ListDotenv()) // Environ.Get would record a read
+	return len(e.findNamed(name)) > 0 || slices.ContainsFunc(environ, hasName)
 }
 
 // isVisible reports whether the manifest declares var.NAME or host.NAME, and does not hide its value.

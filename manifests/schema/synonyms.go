@@ -20,6 +20,7 @@ var keySynonyms = Synonyms{
 	"id": "name", "title": "name", "desc": "description", "summary": "description", "comment": "description",
 	"rollback": "undo", "revert": "undo", "health_check": "checks", "health_checks": "checks", "healthcheck": "checks", "probes": "checks",
 	"alarms": "alerts", "monitoring": "alerts", "monitors": "alerts",
+	"env_file": "dotenv", "envfile": "dotenv", "dotenv_load": "dotenv",
 	"mask": "secrets", "sensitive": "secrets", "no_log": "secrets",
 	"variables": "vars", "values": "vars", "params": "vars", "parameters": "vars",
 }

@@ -2,6 +2,7 @@ package secret
 
 import (
 	"bytes"
+	"slices"
 	"strings"
 
 	"github.com/settle-cm/settle/model"
@@ -31,7 +32,7 @@ func isInQuery(credentials string) bool {
 
 // ListCredentials returns the credentials of all URLs in text, in the form that New accepts.
 func ListCredentials(text string) (values []string) {
-	if !strings.Contains(text, beforeCredentials) {
+	if !strings.Contains(text, beforeCredentials) || !strings.ContainsAny(text, afterCredentials+"=") {
 		return nil
 	}
 	for _, match := range credentialsForm().FindAllString(text, -1) {
@@ -69,6 +70,30 @@ func ListTokens(credentials string) (tokens []string) {
 		}
 	}
 	return tokens
+}
+
+// OmitPasswords returns text without the passwords and tokens in its URLs, for a digest that a rotation must not change.
+// A user name in front of a password stays, because some services select the database by it.
+func OmitPasswords(text string) string {
+	for _, credentials := range ListCommandCredentials(text) {
+		kept := beforePassword
+		if !isInQuery(credentials) {
+			user, _, hasPassword := strings.Cut(strings.TrimPrefix(credentials, beforeCredentials), ":")
+			if !hasPassword || slices.Contains(ListTokens(credentials), user) {
+				user = ""
+			}
+			kept = beforeCredentials + user + afterCredentials
+		}
+		text = strings.ReplaceAll(text, credentials, kept)
+	}
+	return text
+}
+
+// TrimDelimiters returns the part of a value that a Redactor replaces. It is the whole value, unless the value is a result of
+// ListCredentials.
+func TrimDelimiters(value string) string {
+	from, to := narrow([]byte(value), 0, len(value))
+	return value[from:to]
 }
 
 // narrow shrinks the match text[from:to] to the part to redact, excluding the delimiters of URL credentials.

@@ -36,7 +36,7 @@ func (n Need) readName(src manifests.Source) manifests.Result {
 		return read
 	}
 	switch head := ReadHead(src); {
-	case n != NeedsNameLine && !head.hasPlainIdentity():
+	case n != NeedsNameLine && !head.hasPlainIdentity(), mayHaveNameFromDotenv(src.Bytes, &head):
 		return read
 	case head.isBroken, !head.HasName:
 		src.Bytes = keepNameLine(src.Bytes)

@@ -23,7 +23,7 @@ type fragments map[string]bool
 
 // add adds the fragments of each line of value: as it is, quoted, and escaped for a URL.
 func (f fragments) add(value string) {
-	for line := range strings.Lines(value) {
+	for line := range strings.Lines(secret.TrimDelimiters(value)) {
 		line = strings.TrimSpace(line)
 		if len(line) < secret.MinLength {
 			continue

@@ -108,6 +108,25 @@ func TestListEnvironSecrets(t *testing.T) {
 	}
 }
 
+func TestCredentialsInVariablesAreHidden(t *testing.T) {
+	for _, row := range []struct{ pair, text, want string }{
+		{"DB=postgres://postgres:postgres@db/app", "postgres://postgres:postgres@db/x", "postgres://***@db/x"},
+		{"DB=postgres://postgres:postgres@db/app", "OWNER TO postgres;", "OWNER TO postgres;"},
+		{"DB=postgres://app:long-password-1@db/app", "app, long-password-1", "app, ***"},
+		{"DB=postgres://app:only-letters-here@db/app", "only-letters-here", "only-letters-here"},
+		{"DB=redis://:word@cache", "redis://:word@cache", "redis://***@cache"},
+		{"DB=jdbc:mysql://db/app?user=app&password=word", "app?user=app&password=word", "app?user=app&password=***"},
+		{"REPO=ssh://git@example.org/app", "ssh://git@example.org/app", "ssh://git@example.org/app"},
+		{"IMAGE=docker://alpine:3@sha256:12", "docker://alpine:3@sha256:12", "docker://alpine:3@sha256:12"},
+	} {
+		var set redact.Set
+		set.Add(redact.ListEnvironSecrets([]string{row.pair})...)
+		if got := set.Redact(row.text); got != row.want {
+			t.Errorf("%s: got %q, want %q", row.pair, got, row.want)
+		}
+	}
+}
+
 func TestRedactReportLeavesTheOriginal(t *testing.T) {
 	const value = "the-token"
 	problems, causes := []model.Problem{{Message: value}}, []model.Cause{{To: value}}

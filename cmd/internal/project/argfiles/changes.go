@@ -17,10 +17,10 @@ func digestListing(names []string, err error) listingDigest {
 	return sha256.Sum256(fmt.Appendf(nil, "%v\x00%s", err, strings.Join(names, "\x00")))
 }
 
-// peek is peekFile for a load. Its result is not cached, so the next load may get another.
+// peek is PeekFile for a load. Its result is not cached, so the next load may get another.
 func (r *Files) peek(path string) []byte {
 	r.hasOtherReads = true
-	return peekFile(path)
+	return PeekFile(path)
 }
 
 // IsCached reports whether the loads so far have read only files that are cached in Read.

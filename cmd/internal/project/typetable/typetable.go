@@ -55,6 +55,7 @@ func ReadTypes(ctx context.Context, path string) ([]model.Type, model.Problems, 
 	}
 	table := resources.NewTable(resources.World{})
 	src.Folders = foldersOf(table)
+	src.ReadDotenv = func(path string) ([]byte, error) { return argfiles.ReadFile(ctx, path, nil) }
 	types, problems := manifests.ReadTypes(src, table.Types)
 	return types, problems, nil
 }

@@ -8,13 +8,13 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"os"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/settle-cm/settle/model/secret"
 	"github.com/settle-cm/settle/providers/journal"
+	"github.com/settle-cm/settle/resources/exec"
 )
 
 // checkPrefix begins a model.Question.Form that is a referringCheck in JSON.
@@ -26,6 +26,8 @@ type referringCheck struct {
 	// Form is the definition with a reference "NAME N" for each secret, where N is an index into listForms. It is nil
 	// if no variable supplies one of the secrets.
 	Form []byte `json:"form,omitempty"`
+	// Dotenv has the files under the key `dotenv` that may supply these variables.
+	Dotenv []string `json:"dotenv,omitempty"`
 }
 
 // ReferInCheck returns what a state that travels stores for the definition of a health check, and saves a definition
@@ -39,15 +41,15 @@ func (s *Secrets) ReferInCheck(form, key []byte) ([]byte, error) {
 		return form, nil
 	}
 	c := referringCheck{Digest: digest(form, key)}
-	text := string(form)
-	for _, v := range s.variables {
+	text, dotenv := string(form), exec.ListCheckDotenv(form)
+	for _, v := range s.listVariables(dotenv) {
 		for n, quoted := range listForms(v.value) {
 			text = replaceOutsideReferences(text, quoted, fmt.Sprint(v.name, " ", n))
 		}
 	}
 	err := journal.SavePrivateCheck(c.Digest, form)
-	if !s.AreIn(text) {
-		c.Form, err = []byte(text), nil // the variables are enough to run the check
+	if !s.AreIn(text) && !slices.ContainsFunc(dotenv, s.AreIn) {
+		c.Form, c.Dotenv, err = []byte(text), dotenv, nil // the variables are enough to run the check
 	}
 	encoded, _ := json.Marshal(c) // cannot fail for this type
 	return append([]byte(checkPrefix), encoded...), err
@@ -66,14 +68,14 @@ func ResolveCheck(form []byte, key func(create bool) []byte) ([]byte, error) {
 	if c.Form == nil {
 		return nil, errors.New("its secret is not stored on this machine: apply here first")
 	}
-	parts := strings.Split(string(c.Form), delimiter)
+	parts, resolve := strings.Split(string(c.Form), delimiter), newResolver(c.Dotenv)
 	for i := 1; i < len(parts); i += 2 {
 		name, number, _ := strings.Cut(parts[i], " ")
-		if os.Getenv(name) == "" {
-			return nil, fmt.Errorf("its secret is not stored on this machine: set %s", name)
+		if resolve(name) == "" {
+			return nil, fmt.Errorf("its secret is not stored on this machine: set %s", trimPart(name))
 		}
 		n, _ := strconv.ParseUint(number, 10, 16) // the digest reveals a wrong number
-		if forms := listForms(os.Getenv(name)); int(n) < len(forms) {
+		if forms := listForms(resolve(name)); int(n) < len(forms) {
 			parts[i] = forms[n]
 		}
 	}
