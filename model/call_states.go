@@ -15,7 +15,12 @@ import (
 const KeptBuilds = 100
 
 // ReplacesOtherCalls reports whether a run of r drops the last states of the other calls of its task.
-func (r *Resource) ReplacesOtherCalls() bool { return r.Origin.Call != nil && r.Generates() == nil }
+func (r *Resource) ReplacesOtherCalls() bool {
+	if s := r.Signature(); s == nil || len(s.Parameters) == 0 {
+		return false
+	}
+	return r.Generates() == nil && !r.Spec.About().Unconditional // a command that always runs has no last state
+}
 
 // ListOtherCalls returns the sorted ids of the other calls of r's task that have a last state.
 func (m *Memory) ListOtherCalls(r *Resource) (ids []string) {

@@ -19,11 +19,11 @@ var linkedProperties = slices.Concat(entry.LinkProperties[:], []string{"steps", 
 // linker rewrites the references of declarations.
 type linker struct {
 	*decoder
-	all      []*Declaration     // grows with each call that is decoded
-	declared map[string]bool    // the ids and aliases of all that are written in the manifest
-	recipes  map[string]*recipe // the tasks with `vars`, by name and by alias
-	calls    map[string]*linkedCall
-	callsOf  map[string][]string // the ids of the calls with values, by the id of their task
+	all      []*Declaration               // grows with each call that is decoded
+	declared map[string]bool              // the ids and aliases of all that are written in the manifest
+	recipes  map[string]*recipe           // the tasks with `vars`, by name and by alias
+	calls    map[string]map[string]string // the values of the decoded calls, by their id
+	callsOf  map[string][]string          // the ids of the calls with values, by the id of their task
 }
 
 // Link rewrites the references of the declarations, which are all that Read has found in the files of the manifest. It reads each
@@ -31,7 +31,7 @@ type linker struct {
 func (s Stages) Link(declarations []*Declaration, visit func(*Declaration)) {
 	k := &linker{
 		decoder: s.d, declared: map[string]bool{}, recipes: map[string]*recipe{},
-		calls: map[string]*linkedCall{}, callsOf: map[string][]string{},
+		calls: map[string]map[string]string{}, callsOf: map[string][]string{},
 	}
 	for _, c := range declarations {
 		k.add(c)
@@ -145,6 +145,7 @@ func (k *linker) link(reference *model.Value, at site) {
 			return
 		}
 		if k.refuseValues(namespace, words, at) {
+			k.addUnread(ref)
 			return
 		}
 	}

@@ -23,12 +23,6 @@ import (
 // maxCallDepth ends a task that calls itself with ever new values.
 const maxCallDepth = 32
 
-// linkedCall is a call with values that is decoded.
-type linkedCall struct {
-	values map[string]string
-	depth  int // how many calls with values lead to it
-}
-
 // findItem returns the node of a reference, or nil if the declaration does not write it, as with a default.
 func findItem(at site) *yaml.Node {
 	if at.from == nil {
@@ -144,9 +138,12 @@ func (k *linker) addCall(t *recipe, values map[string]string, at site) string {
 		return "exec#" + s.Task
 	}
 	shown := k.hideSecrets(t, call.Values)
-	id, depth := "exec#"+s.Spell(shown), k.measureDepth(at.from)+1
+	id, depth := "exec#"+s.Spell(shown), 1
+	if at.from != nil {
+		depth += at.from.depth
+	}
 	switch known := k.calls[id]; {
-	case known != nil && maps.Equal(known.values, call.Values):
+	case maps.Equal(known, call.Values):
 		return id
 	case known != nil:
 		k.refuse(at.subject, at.pos, nil, "two calls of "+s.Task+" differ only in a secret, which is no part of their names",
@@ -154,7 +151,7 @@ func (k *linker) addCall(t *recipe, values map[string]string, at site) string {
 	case depth > maxCallDepth:
 		k.refuse(at.subject, at.pos, nil, s.Task+" calls itself with ever new values", "write a loop in its command")
 	case k.sink.Count() == 0 && k.sink.Spend(at.pos, budget.Resources, 1): // after an error, each further call may repeat it
-		k.calls[id], k.callsOf["exec#"+s.Task] = &linkedCall{call.Values, depth}, append(k.callsOf["exec#"+s.Task], id)
+		k.calls[id], k.callsOf["exec#"+s.Task] = call.Values, append(k.callsOf["exec#"+s.Task], id)
 		first := len(k.all)
 		k.decodeCall(t, call, shown, at.pos)
 		for _, c := range k.all[first:] { // also the commands in its list
@@ -163,13 +160,6 @@ func (k *linker) addCall(t *recipe, values map[string]string, at site) string {
 		return id
 	}
 	return k.addUnlinked(s)
-}
-
-func (k *linker) measureDepth(from *Declaration) int {
-	if from == nil {
-		return 0
-	}
-	return from.depth
 }
 
 // hideSecrets returns the values with *** in place of secrets, because the name of a call is stored and printed without redaction.

@@ -48,7 +48,7 @@ type Declaration struct {
 	mergedDefaults model.Digest // see model.ResourceDigests.MergedDefaults
 	object         string       // see WaitingObject
 	call           call
-	depth          int // see linkedCall
+	depth          int // how many calls with values lead to it
 }
 
 // Property is a property of a Declaration.
@@ -209,7 +209,7 @@ func (s Stages) Add(c *Declaration) {
 	r := resource{each: frame.Item, found: c.Found, wrong: c.wrong, off: c.Off, settings: c.Settings, waiting: c.waiting, unevaluated: c.digest}
 	r.mergedDefaults, r.clearName, r.call = c.mergedDefaults, c.clearName, c.call
 	d.finish(frame, c.Vocabulary, c.properties, &r)
-	if c.Off != "" {
+	if c.Off != "" && !d.lacksOnlyValue(c.Off) { // a sample stands for any value in a command
 		d.sink.DropComputedSince(since)
 	}
 	if body.Bool("sensitive") || r.wrong["sensitive"] {

@@ -20,7 +20,7 @@ func (d *decoder) keepWritten(frame eval.Frame, properties *yaml.Node, r *resour
 	if d.Written == nil || c.recipe == nil || len(c.Values) > 0 {
 		return
 	}
-	written := outline.WrittenTask{File: frame.File, LacksValue: d.env.OffCause(r.off).Property == model.OffForValue}
+	written := outline.WrittenTask{File: frame.File, LacksValue: d.lacksOnlyValue(r.off)}
 	var text strings.Builder
 	for key, under := range parse.Pairs(properties) {
 		if spelled := digests.Spell(under); c.IsUsedIn(spelled) || r.wrong[key.Value] {

@@ -97,6 +97,9 @@ func usesTemplate(body *model.Body) bool {
 // keepDir makes a resource of a file in another directory start its commands there
 // still. It returns false where the type has no property to say so.
 func keepDir(v *schema.Vocabulary, body *model.Body) bool {
+	if body.Exec != nil && body.Exec.IsGroup { // it starts no command
+		return true
+	}
 	if v.IsCommand() && v.Has("cwd") {
 		if !body.Has("cwd") && !body.Has("user") && !body.CCM { // those of CCM start in /
 			body.Values["cwd"] = model.Value{Text: body.Dir, Quoted: true}

@@ -42,6 +42,5 @@ func (w *walk) dropOtherCalls(n int) {
 	for _, id := range ids {
 		w.records = append(w.records, model.Record{Kind: model.RecordLastState, ID: id})
 	}
-	w.nodes[n].dropsCalls = ids != nil
 	w.noteCall(n)
 }
