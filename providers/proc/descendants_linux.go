@@ -100,7 +100,7 @@ func findRemains(stray model.StrayProcess) int {
 	hasSession := stray.PID > 0 && stray.Boot == BootID() && (!taken || other.start == stray.Start)
 	for _, pid := range listPIDs() {
 		s, ok := readStat(pid)
-		if ok && !s.isDead() && (hasSession && s.session == stray.PID || slices.ContainsFunc(strings.Fields(readTags(pid)), stray.IsOfOtherAttempt)) {
+		if ok && !s.isDead() && (hasSession && (s.session == stray.PID || s.group == stray.PID) || slices.ContainsFunc(strings.Fields(readTags(pid)), stray.IsOfOtherAttempt)) {
 			return pid
 		}
 	}

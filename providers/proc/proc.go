@@ -10,6 +10,9 @@
 //
 // On Linux, processes that have left the group of the command are found by SETTLE_RUN_ID in their environment. start.go
 // starts a command, and supervise, terminate and kill in run.go end it.
+//
+// A command can use settle's terminal in three ways: through a pseudo-terminal (pseudo_linux.go), as its input while the output
+// goes to pipes (terminal_shared.go), or directly (terminal_run.go).
 package proc
 
 import (

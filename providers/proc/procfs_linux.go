@@ -96,10 +96,14 @@ func describeHolders(fd int) string {
 	if syscall.Fstat(fd, &st) != nil {
 		return "a process"
 	}
-	pipe := fmt.Sprintf("pipe:[%d]", st.Ino)
+	return describeHoldersOf(fmt.Sprintf("pipe:[%d]", st.Ino))
+}
+
+// describeHoldersOf names the processes that have a file open. file is spelled as in /proc/PID/fd.
+func describeHoldersOf(file string) string {
 	var names []string
 	for _, pid := range listPIDs() {
-		if hasOpen(pid, pipe) && isLeftBehind(pid) {
+		if hasOpen(pid, file) && isLeftBehind(pid) {
 			comm, _ := os.ReadFile(fmt.Sprintf("/proc/%d/comm", pid))
 			names = append(names, fmt.Sprintf("%s (pid %d)", quoteWord(strings.TrimSpace(string(comm))), pid))
 		}

@@ -8,6 +8,7 @@ import (
 	"io"
 	"os"
 	"os/signal"
+	"slices"
 	"syscall"
 )
 
@@ -15,6 +16,7 @@ import (
 const (
 	roleDetach = "settle-detach" // starts a reader and exits, so that the reader is not our child
 	roleReader = "settle-reader" // reads standard input to its end
+	roleLeader = "settle-leader" // leads the session of a pseudo-terminal, and starts commands in it
 )
 
 // mainCalled reports that Main has run. Only then may this program start itself:
@@ -24,10 +26,10 @@ var mainCalled bool
 // Main must be called before anything else in main, and in a TestMain. In an
 // ordinary process it only keeps children from inheriting descriptors beyond the
 // standard ones, and returns. It never returns in a process that
-// plays a hidden role: the reader of an abandoned pipe, or the init that settle
-// needs around itself when it is process 1 of a container.
+// plays a hidden role: the reader of an abandoned pipe, the leader of a pseudo-terminal,
+// or the init that settle needs around itself when it is process 1 of a container.
 func Main() {
-	if len(os.Args) == 1 && (os.Args[0] == roleDetach || os.Args[0] == roleReader) {
+	if len(os.Args) == 1 && slices.Contains([]string{roleDetach, roleReader, roleLeader}, os.Args[0]) {
 		signal.Reset() // settle catches signals early, and a role has no use for them
 	}
 	switch {
@@ -39,6 +41,9 @@ func Main() {
 		os.Exit(0)
 	case len(os.Args) == 1 && os.Args[0] == roleReader:
 		_, _ = io.Copy(io.Discard, os.Stdin) // no caller is left to report to
+		os.Exit(0)
+	case len(os.Args) == 1 && os.Args[0] == roleLeader:
+		leadSession()
 		os.Exit(0)
 	case os.Getpid() == 1:
 		if code, ok := runAsInit(); ok {

@@ -26,6 +26,7 @@ const (
 	onReply
 	onRoom // for more of standard input
 	onExit
+	onKeys
 	events
 )
 
@@ -39,6 +40,7 @@ func (p *process) waitEvent(until time.Time) {
 		onReply:  {fd: int32(p.reply.fd), events: pollIn},
 		onRoom:   {fd: int32(p.stdin), events: pollOut},
 		onExit:   {fd: -1, events: pollIn},
+		onKeys:   {fd: -1, events: pollIn},
 	}
 	if p.unsent == nil { // Command.KeepsStdinOpen
 		fds[onRoom].fd = -1
@@ -48,6 +50,9 @@ func (p *process) waitEvent(until time.Time) {
 	}
 	if p.out.owesRound() {
 		until = time.Now()
+	}
+	if p.pseudo != nil {
+		until = p.pseudo.watch(p, &fds, until)
 	}
 	if err := poll(fds[:], p.pollTimeout(until)); err != nil {
 		return // EINTR: the caller checks the clock and polls again
@@ -59,6 +64,10 @@ func (p *process) waitEvent(until time.Time) {
 		p.out.readOnce()
 	}
 	p.out.closeUnwanted()
+	if p.pseudo != nil {
+		p.pseudo.handle(p, &fds)
+		return
+	}
 	if fds[onReply].revents != 0 {
 		p.reply.readOnce()
 	}
@@ -76,7 +85,7 @@ func (p *process) pollTimeout(until time.Time) time.Duration {
 	if !until.IsZero() {
 		d = max(0, time.Until(until))
 	}
-	if p.pidfd < 0 && !p.exited { // no pidfd: ask in growing intervals
+	if p.pidfd < 0 && p.pseudo == nil && !p.exited { // no pidfd: ask in growing intervals
 		p.pace = min(max(2*p.pace, time.Millisecond), 50*time.Millisecond)
 		if d < 0 || d > p.pace {
 			d = p.pace

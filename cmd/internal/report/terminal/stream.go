@@ -1,6 +1,7 @@
 package terminal
 
 import (
+	"bytes"
 	"errors"
 	"io"
 	"sync"
@@ -9,6 +10,7 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/report/escape"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
+	"github.com/settle-cm/settle/providers/proc"
 )
 
 // Stream is standard output or standard error. Every write is whole: log lines
@@ -111,6 +113,9 @@ func (s *Stream) write(p []byte) {
 	}
 	if s.filter != nil {
 		p = s.filter(p)
+	}
+	if s.terminal && proc.IsRelaying() {
+		p = bytes.ReplaceAll(p, []byte("\n"), []byte("\r\n"))
 	}
 	s.writeUnchanged(p)
 }
