@@ -9,6 +9,7 @@ type filter struct {
 	matches     []span // matched values, or their rest, within held or before it
 	escapes     []span // escape sequences within held, which do not count as part of a value
 	unscanned   int    // how many bytes at the end of held begin an escape sequence
+	hasScreen   bool   // see hideOnScreen
 	out         []byte
 }
 
@@ -39,7 +40,7 @@ func (f *filter) write(p []byte, end bool) []byte {
 		out = f.release(text, decided)
 	}
 	f.held = append(f.held[:0], text[decided:]...)
-	return out
+	return f.hideOnScreen(out)
 }
 
 // scan finds the values in text from an offset on, and returns the offset at which it has
@@ -48,6 +49,10 @@ func (f *filter) scan(text []byte, from int, end bool) int {
 	roots := &f.redactor.tables[0]
 	for i := from; i < len(text); i++ {
 		if f.at == 0 && roots[text[i]] == 0 {
+			continue
+		}
+		if length := f.measurePadding(text[i:]); length > 0 && f.skipEscape(i, i+length) {
+			i += length - 1
 			continue
 		}
 		next := f.redactor.next(f.at, text[i])

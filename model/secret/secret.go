@@ -23,6 +23,7 @@ const replacement = "***"
 
 // Redactor replaces a set of values. The nil Redactor changes nothing.
 type Redactor struct {
+	texts []string // the values and their lines, unquoted
 	nodes []node
 	// tables has the children of the first states by byte, 0 for none. These are the start and the states of one byte,
 	// which most of a text passes through. With many values, their lists of children are too long to search.
@@ -48,7 +49,9 @@ func New(values []string) (m *Redactor, short []string) {
 	if len(texts) == 0 {
 		return nil, short
 	}
-	return build(listForms(values, texts)), short
+	m = build(listForms(values, texts))
+	m.texts = texts
+	return m, short
 }
 
 // ListForms returns all texts that the redactor of some values replaces.

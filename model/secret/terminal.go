@@ -1,6 +1,9 @@
 package secret
 
-import "slices"
+import (
+	"bytes"
+	"slices"
+)
 
 // This file lets the filter find a secret that has terminal escape sequences inside it. For example, grep --color may
 // highlight part of a token, and the whole token is still readable.
@@ -30,6 +33,19 @@ func measureEscape(text []byte) (length int, isIncomplete bool) {
 		}
 	}
 	return 0, len(text) < maxEscapes
+}
+
+// measurePadding returns the length of the bytes at the start of text that were added to a value for a terminal, or 0. A
+// pseudo-terminal adds a carriage return to a newline, and less prints a space and a backspace where it wraps a line.
+func (f *filter) measurePadding(text []byte) int {
+	switch {
+	case text[0] > ' ':
+	case text[0] == '\r' && f.redactor.step(f.at, '\r') == 0 && f.redactor.step(f.at, '\n') != 0:
+		return 1
+	case bytes.HasPrefix(text, []byte(" \b")):
+		return 2
+	}
+	return 0
 }
 
 // skipEscape records an escape sequence inside a possible secret. It returns false if there are too many in a row.

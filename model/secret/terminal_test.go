@@ -21,6 +21,8 @@ func TestEscapeSequencesInsideAValue(t *testing.T) {
 		{"in another word", "token", "to" + red + "kyo", "to" + red + "kyo"},
 		{"a value that has a colour code itself", "to" + red + "ken", "to" + red + "ken", "***"},
 		{"an incomplete sequence at the end", "token", "tok\x1b[3", "tok\x1b[3"},
+		{"lines that a pseudo-terminal has ended", "ab\ncd", "ab\r\ncd\r\n", "***\r\n"},
+		{"such lines with their own carriage return", "ab\r\ncd", "ab\r\r\ncd", "***"},
 		{"no sequence", "token", "tok\x1b\nen", "tok\x1b\nen"},
 		{"more sequences than the filter holds back", "token", tooMany, tooMany},
 	} {
