@@ -157,7 +157,7 @@ func TestExitIsNoticedWithoutPidfd(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer w.release()
-	p, err := start(t.Context(), &c)
+	p, err := start(t.Context(), &c, nil)
 	if err != nil {
 		t.Fatal(err)
 	}

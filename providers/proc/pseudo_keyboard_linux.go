@@ -73,12 +73,10 @@ func (k *keyboard) detach(unread []byte) (refused []byte) {
 		return unread
 	}
 	defer setMode(unix.Stdin, k.saved)
-	if len(unread) > 0 {
-		unread = append(unread, k.read()...)
-		setMode(unix.Stdin, withoutEcho(k.saved))
-	}
+	unread = append(unread, k.read()...)
+	setMode(unix.Stdin, withoutEcho(k.saved))
 	for i := range unread {
-		if _, _, errno := syscall.Syscall(syscall.SYS_IOCTL, 0, unix.TIOCSTI, uintptr(unsafe.Pointer(&unread[i]))); errno != 0 {
+		if _, _, errno := syscall.Syscall(syscall.SYS_IOCTL, uintptr(unix.Stdin), unix.TIOCSTI, uintptr(unsafe.Pointer(&unread[i]))); errno != 0 {
 			return unread[i:]
 		}
 	}

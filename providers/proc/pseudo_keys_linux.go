@@ -18,7 +18,7 @@ func (t *pseudoTerminal) relay(p *process, keys []byte) {
 		return
 	}
 	isForCommand := p.exited || readForeground(t.master) == p.pid
-	t.unsent, t.lastKey = append(t.unsent, keys...), keys[len(keys)-1]
+	t.unsent, t.releaser.lastKey = append(t.unsent, keys...), keys[len(keys)-1]
 	t.hasCtrlC = t.hasCtrlC || hasKey(keys, mode.Cc[unix.VINTR])
 	t.sendKeys()
 	sig := findSignal(keys, mode)
@@ -77,24 +77,4 @@ func (t *pseudoTerminal) sendKeys() {
 		n, _ := syscall.Write(t.master, t.unsent) // after an error, the keys go back to settle's terminal in the end
 		t.unsent = t.unsent[max(n, 0):]
 	}
-}
-
-// maxEcho is the most output that counts as the echo of a key. A line editor may redraw its prompt for each key.
-const maxEcho = 256
-
-// trailingControls matches the control sequences at the end of an output.
-var trailingControls = model.Pattern(`(?:\x1b\[[0-?]*[@-~])+$`)
-
-// releaseEcho appends a null byte to output that ends with the key just typed. A redactor holds back a character that may begin a
-// secret, so the key would appear only with the next key. The null byte ends that match, and a terminal ignores it.
-func (t *pseudoTerminal) releaseEcho(output []byte) []byte {
-	key := t.lastKey
-	t.lastKey = 0
-	if key < ' ' || len(output) > maxEcho {
-		return output
-	}
-	if bytes.HasSuffix(trailingControls().ReplaceAll(output, nil), []byte{key}) {
-		return append(output, 0)
-	}
-	return output
 }

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"os"
 	"os/signal"
-	"strings"
 	"sync/atomic"
 	"syscall"
 	"time"
@@ -31,11 +30,11 @@ const (
 type pseudoTerminal struct {
 	*session
 	keyboard *keyboard
+	releaser releaser
 	signals  chan os.Signal // WINCH and CONT
 	isStale  atomic.Bool    // one of those signals has arrived
 
 	unsent   []byte         // keys for which the pseudo-terminal has had no room
-	lastKey  byte           // the latest key, until the next output
 	key      syscall.Signal // the latest INT or QUIT that a key has sent to the command
 	isRaised bool           // settle's process group has got that signal too
 	hasCtrlC bool           // Ctrl-C was pressed, perhaps in raw mode
@@ -98,7 +97,7 @@ func (t *pseudoTerminal) spawn(p *process, c *model.Command, program string) err
 	if p.pid, err = t.start(c, program); err != nil {
 		return newForkError(c, nil, program, err)
 	}
-	p.out.amend = t.releaseEcho
+	p.out.amend = t.releaser.amend
 	return nil
 }
 
@@ -182,7 +181,7 @@ func (t *pseudoTerminal) followStop(p *process) {
 	if p.limit.IsZero() { // otherwise settle is ending the command
 		t.readBuffered(&p.out)
 		p.out.awaitListener()
-		t.keyboard.detach(nil)
+		t.unsent = append(t.unsent, t.keyboard.detach(nil)...)
 		stopOwnGroup()
 		t.keyboard.attach()
 		t.copySize()
@@ -244,13 +243,4 @@ func (t *pseudoTerminal) takeUnread() []byte {
 	peek(tty) // processes the latest keys in the command's mode
 	setMode(tty, makeRaw(t.keyboard.saved))
 	return append(restoreEOF(readWaiting(tty), &t.keyboard.saved), t.unsent...)
-}
-
-// cleanOutput removes from the stored output what the pseudo-terminal and releaseEcho have added.
-func cleanOutput(text string, redact model.Redactor) string {
-	text = strings.ReplaceAll(text, "\r\n", "\n")
-	if !strings.Contains(text, "\x00") {
-		return text
-	}
-	return redact.Redact(strings.ReplaceAll(text, "\x00", "")) // a typed secret is whole again
 }

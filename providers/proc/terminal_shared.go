@@ -15,8 +15,9 @@ import (
 // does not cancel the context of a closer.
 const ownSignalTime = 2 * time.Second
 
-// sharedTerminal is the state of a command with Command.SharesTerminal. Such a command has no process group of its own, and the
-// terminal sends Ctrl-C to it and to settle. Its output takes the same path as the output of any other command.
+// sharedTerminal is the state of a command with Command.SharesTerminal that gets no pseudo-terminal, as in a pipeline
+// or a rollback. Such a command has no process group of its own, and the terminal sends Ctrl-C to it and to settle. Its output
+// goes to pipes, like the output of any other command.
 type sharedTerminal struct {
 	family  family
 	mode    terminalMode

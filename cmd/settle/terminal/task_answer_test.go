@@ -140,11 +140,11 @@ func TestATaskThatSharesTheTerminalCanBeStopped(t *testing.T) {
 	}
 }
 
-// sudo sets raw mode when its command reads the terminal, and still passes the output to settle's pipe.
+// With redirected output, sudo sets raw mode on settle's own terminal, and still passes the output to settle's pipe.
 func TestLinesOfATaskBeginAtTheMarginInRawMode(t *testing.T) {
 	d := startDesk(t, `
-- raw: {command: 'stty -opost; echo one; echo two; until test -e seen; do sleep 0.02; done; stty opost'}`)
-	d.runs("settle task raw")
+- raw: {command: 'stty -opost; echo one >&2; echo two >&2; until test -e seen; do sleep 0.02; done; stty opost'}`)
+	d.runs("settle task raw >got")
 	d.sees("\none\ntwo")
 	writeFile(t, d.dir+"/seen", "")
 	d.sees("exit=0")
