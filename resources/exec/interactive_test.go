@@ -18,7 +18,7 @@ func TestInteractiveRefusesWhatItWouldIgnore(t *testing.T) {
 		{defaults: "sensitive: true", want: "cannot have sensitive, which it gets from defaults"},
 		{defaults: "user: nobody", want: "cannot have user, which it gets from defaults"},
 		{defaults: "group: daemon", want: "cannot have group, which it gets from defaults"},
-		{defaults: "interactive: true", want: "defaults cannot make commands interactive"},
+		{defaults: "interactive: true", own: "stdin: yes", want: "cannot have stdin"},
 		{defaults: "sensitive: true", own: "sensitive: false"},
 		{defaults: "logoutput: true"},
 	} {
