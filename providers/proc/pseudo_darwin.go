@@ -17,7 +17,7 @@ func (*pseudoTerminal) spawn(*process, *model.Command, string) error            
 func (*pseudoTerminal) watch(_ *process, _ *[events]pollFd, until time.Time) time.Time { return until }
 func (*pseudoTerminal) handle(*process, *[events]pollFd)                               {}
 func (*pseudoTerminal) hasExited(*process) bool                                        { return false }
-func (*pseudoTerminal) result() (code int, signal string, err error)                   { return 0, "", nil }
+func (*pseudoTerminal) result() (code int, killedBy string, err error)                 { return 0, "", nil }
 func (*pseudoTerminal) findKey([]int) syscall.Signal                                   { return 0 }
 func (*pseudoTerminal) hasSent(syscall.Signal) bool                                    { return false }
 func (*pseudoTerminal) drain(*output)                                                  {}

@@ -9,6 +9,9 @@ import (
 	"golang.org/x/sys/unix"
 )
 
+// inputCapacity is how many bytes fit into the input of a terminal. It drops further bytes without an error.
+const inputCapacity = 4095
+
 // isRelaying is set while a keyboard has settle's terminal in raw mode.
 var isRelaying atomic.Bool
 
@@ -74,6 +77,9 @@ func (k *keyboard) detach(unread []byte) (refused []byte) {
 	}
 	defer setMode(unix.Stdin, k.saved)
 	unread = append(unread, k.read()...)
+	if len(unread) > inputCapacity {
+		return unread
+	}
 	setMode(unix.Stdin, withoutEcho(k.saved))
 	for i := range unread {
 		if _, _, errno := syscall.Syscall(syscall.SYS_IOCTL, uintptr(unix.Stdin), unix.TIOCSTI, uintptr(unsafe.Pointer(&unread[i]))); errno != 0 {

@@ -9,25 +9,38 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// relay sends keys to the command. If a key interrupts a command in line mode, settle's process group gets the signal too, as
-// from its own terminal. A program that reads single keys, such as a pager or a REPL, may survive the key, and so may a shell
-// that runs a job.
+// relay sends keys to the command. If a key interrupts the command, settle's process group gets the signal too, as from its own
+// terminal. The signal is left to a command that has read single keys, such as a pager or a REPL, and to the job of a shell.
 func (t *pseudoTerminal) relay(p *process, keys []byte) {
 	mode, err := unix.IoctlGetTermios(t.master, getTermios)
 	if err != nil || len(keys) == 0 {
 		return
 	}
-	isForCommand := p.exited || readForeground(t.master) == p.pid
-	t.unsent, t.releaser.lastKey = append(t.unsent, keys...), keys[len(keys)-1]
+	t.releaser.lastKey = keys[len(keys)-1]
 	t.hasCtrlC = t.hasCtrlC || hasKey(keys, mode.Cc[unix.VINTR])
+	t.readsKeys = t.readsKeys || mode.Lflag&unix.ICANON == 0
+	sig, isForCommand := findSignal(keys, mode), p.exited || readForeground(t.master) == p.pid
+	if sig != 0 {
+		t.discardInput()
+	}
+	t.unsent = append(t.unsent, keys...)
 	t.sendKeys()
-	sig := findSignal(keys, mode)
 	if sig == 0 || !isForCommand {
 		return
 	}
 	t.key = sig
-	if mode.Lflag&unix.ICANON != 0 || !p.limit.IsZero() {
+	if !t.readsKeys || !p.limit.IsZero() {
 		t.raise(sig)
+	}
+}
+
+// discardInput drops the keys that the command has not read, as a terminal does at Ctrl-C. If the pseudo-terminal is full, Ctrl-C
+// would otherwise wait behind those keys.
+func (t *pseudoTerminal) discardInput() {
+	t.unsent = nil
+	if tty, err := t.openTerminal(); err == nil {
+		_ = unix.IoctlSetInt(tty, unix.TCFLSH, unix.TCIFLUSH) // cannot fail on a terminal of ours
+		_ = syscall.Close(tty)
 	}
 }
 

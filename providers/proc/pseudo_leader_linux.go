@@ -74,7 +74,8 @@ func (r *leaderRequest) run() leaderReply {
 	}
 	defer syscall.Close(tty)
 	defer reclaimForeground(tty)
-	pid, err := forkWithRetry(context.Background(), r.Umask, string(r.Program), convertAll[string](r.Argv), &syscall.ProcAttr{
+	ctx := context.Background() //nolint:forbidigo // the leader is a program of its own, and nothing cancels it
+	pid, err := forkWithRetry(ctx, r.Umask, string(r.Program), convertAll[string](r.Argv), &syscall.ProcAttr{
 		Dir: string(r.Dir), Env: convertAll[string](r.Env), Files: []uintptr{uintptr(tty), uintptr(tty), uintptr(tty)},
 		Sys: &syscall.SysProcAttr{Foreground: true, Ctty: tty},
 	})

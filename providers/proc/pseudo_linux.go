@@ -1,7 +1,6 @@
 package proc
 
 import (
-	"context"
 	"fmt"
 	"os"
 	"os/signal"
@@ -34,11 +33,12 @@ type pseudoTerminal struct {
 	signals  chan os.Signal // WINCH and CONT
 	isStale  atomic.Bool    // one of those signals has arrived
 
-	unsent   []byte         // keys for which the pseudo-terminal has had no room
-	key      syscall.Signal // the latest INT or QUIT that a key has sent to the command
-	isRaised bool           // settle's process group has got that signal too
-	hasCtrlC bool           // Ctrl-C was pressed, perhaps in raw mode
-	stopAt   time.Time      // when settle follows the command into a stop; zero while the command runs
+	unsent    []byte         // keys for which the pseudo-terminal has had no room
+	key       syscall.Signal // the latest INT or QUIT that a key has sent to the command
+	isRaised  bool           // settle's process group has got that signal too
+	readsKeys bool           // a key has arrived while the pseudo-terminal was not in line mode
+	hasCtrlC  bool           // Ctrl-C was pressed, perhaps in raw mode
+	stopAt    time.Time      // when settle follows the command into a stop; zero while the command runs
 
 	status syscall.WaitStatus
 	lost   error // why there is no status
@@ -168,7 +168,7 @@ func (t *pseudoTerminal) receiveStatus(p *process) {
 }
 
 // result returns how the command has ended, as reap does.
-func (t *pseudoTerminal) result() (code int, signal string, err error) {
+func (t *pseudoTerminal) result() (code int, killedBy string, err error) {
 	if t.status.Signaled() {
 		return 0, signalName(t.status.Signal()), nil
 	}
@@ -191,10 +191,14 @@ func (t *pseudoTerminal) followStop(p *process) {
 
 // stopOwnGroup returns when settle runs again. Another thread may handle the signal, so kill can return before the stop.
 func stopOwnGroup() {
-	continued, stop := signal.NotifyContext(context.Background(), syscall.SIGCONT)
-	defer stop()
+	continued := make(chan os.Signal, 1)
+	signal.Notify(continued, syscall.SIGCONT)
+	defer signal.Stop(continued)
 	_ = syscall.Kill(0, syscall.SIGTSTP) // cannot fail
-	_ = model.Sleep(continued, ownStopTime)
+	select {
+	case <-continued:
+	case <-time.After(ownStopTime):
+	}
 }
 
 // readBuffered reads the output that the pseudo-terminal has at this moment. countPending sees only a part of it.

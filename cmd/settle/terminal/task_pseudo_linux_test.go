@@ -69,7 +69,7 @@ func TestAPagerGetsKeysAndShowsNoPartOfASecret(t *testing.T) {
 		t.Skip("needs less")
 	}
 	d := startDesk(t, `
-- log: {command: sh log | less, environment: {API_TOKEN: `+token+`, LESS: ""}}`,
+- log: {command: sh log | less, environment: {API_TOKEN: `+token+`, LESS: "", LESSHISTFILE: "-"}}`,
 		"log", `printf '%0188d%s first\n' 0 "$API_TOKEN"; seq 26; printf '%0188d%s second\n' 0 "$API_TOKEN"; seq 100`)
 	d.keepsMode(func() {
 		d.runs("settle task log")
@@ -152,15 +152,28 @@ func TestAREPLInATaskSurvivesCtrlC(t *testing.T) {
 	d := startDesk(t, `
 - repl: {command: exec sh repl}
 - next: {command: echo yes >next}`,
-		"repl", `stty -icanon; trap 'echo caught' INT; echo prompt; until read -r line; do :; done; echo "$line" >got`)
+		"repl", `trap 'echo caught' INT; stty -icanon; echo prompt; head -c 1; stty icanon; echo evaluating
+until read -r line; do :; done; echo "$line" >got`)
 	d.runs("settle task --grace 0s repl next")
 	d.sees("\nprompt")
+	d.presses("x")
+	d.sees("evaluating")
 	d.presses("C-c")
 	d.sees("caught")
 	d.types("alive")
 	d.sees("exit=130")
 	d.has("got", "alive\n")
 	d.has("next", "")
+}
+
+func TestCtrlCOvertakesInputThatATaskDoesNotRead(t *testing.T) {
+	d := startDesk(t, `
+- busy: {command: stty -echo; echo working; exec sleep 600}`, "pasted", strings.Repeat("\n", 20000))
+	d.runs("settle task --grace 1h busy")
+	d.sees("\nworking")
+	d.do("load-buffer", d.dir+"/pasted", ";", "paste-buffer")
+	d.presses("C-c")
+	d.sees("exit=130")
 }
 
 func TestATaskContinuesInTheBackgroundAndReturns(t *testing.T) {
