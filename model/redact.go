@@ -89,7 +89,7 @@ func (rows AccessRows) Redact(redact func(string) string) {
 }
 
 func (b *Brief) redact(redact func(string) string) {
-	redactTexts(redact, &b.Diff, &b.Reason, &b.Error, &b.Parent, &b.Shell)
+	redactTexts(redact, &b.Diff, &b.Reason, &b.Error, &b.Parent, &b.Shell, &b.Script)
 	s := &b.Surroundings
 	redactTexts(redact, &s.Cwd, &s.User, &s.Variables, &s.Group, &s.Shell, &s.Path, &s.Umask, &s.StdinSize)
 	b.Role.Given = slices.Clone(b.Role.Given) // the slice is shared with the role instance

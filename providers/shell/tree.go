@@ -74,6 +74,16 @@ func calls(node syntax.Node, programs ...string) bool {
 	return slices.Contains(programs, program)
 }
 
+// containsAny reports whether text contains one of the parts.
+func containsAny(text string, parts ...string) bool {
+	return slices.ContainsFunc(parts, func(part string) bool { return strings.Contains(text, part) })
+}
+
+// runsSeveral reports whether -e can end a text halfway.
+func runsSeveral(file *syntax.File) bool {
+	return contains(file, func(node syntax.Node) bool { return isList(node) || calls(node, ".", "source", "eval") })
+}
+
 // isList reports whether node itself runs several commands, so that -e can end it halfway. Commands that && or || join are no list.
 func isList(node syntax.Node) bool {
 	switch node := node.(type) {

@@ -95,6 +95,13 @@ func (s *spec) Read(ctx context.Context) model.Reading { return s.ask(ctx) }
 // Form returns the serialized health check, or nil if the check is `sensitive`. It implements model.StorableCheck.
 func (s *spec) Form() []byte { return s.form }
 
+// FormWithoutMode returns Form without Command.LaunchMode. It implements model.StorableCheck.
+func (s *spec) FormWithoutMode() []byte {
+	f, _ := decodeFields(s.form) // this package has encoded it
+	delete(f, launchModeField)
+	return f.encode()
+}
+
 func (s *spec) About() model.About {
 	return model.About{
 		Process: model.ProcessTraits{Spawns: true}, Files: model.SpecFiles{Inputs: s.inputs},

@@ -1,0 +1,281 @@
+package shell
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"mvdan.cc/sh/v3/syntax"
+)
+
+// analysis has what a Rule needs in a text. A statement is judged by its surroundings, the next statement and the text's own
+// `set` before it, so a distant line does not change its meaning.
+type analysis struct {
+	text      string
+	rule      Rule
+	functions map[string]*syntax.Stmt // the bodies, by name
+	own       settings                // at the current statement
+
+	// These save a search below each statement of a text that lacks the word.
+	namesStatus, namesCrontab, hasHereDocument bool
+
+	pipes        []*pipe
+	stops        []insertion // what makes -e stop at the right statements, in every shell
+	conflict     *Conflict   // the first
+	isUnparsed   bool
+	setsPipefail bool // the text turns that option on or off, which dash rejects
+	awaitsJob    bool // the text calls `wait PID`
+}
+
+// fate is what happens to the exit status of a statement.
+type fate int
+
+const (
+	passed fate = iota // it becomes the status of the text, a function or a subshell
+	lost               // the next command overwrites it, so only -e notices a failure
+	read               // the next command reads it from $?
+	tested             // it precedes && or ||
+	asked              // it is the condition of if, while or until, or follows !
+)
+
+// scope describes the surroundings of a statement.
+type scope struct {
+	ignoresErrexit bool         // in a tested statement or a substitution, where bash ignores -e
+	inFunction     bool         // the caller may test the function
+	inSubshell     bool         // since the innermost function began
+	inCrontabPipe  bool         // no failure counts
+	reprinted      *syntax.Stmt // see findReprinted
+}
+
+// analyze returns the analysis of a text, given its syntax tree or nil.
+func analyze(text string, file *syntax.File, rule Rule) *analysis {
+	a := &analysis{text: text, rule: rule, own: readShebangSettings(text), isUnparsed: file == nil}
+	a.setsPipefail = a.own.pipefail != unset
+	if file != nil {
+		a.namesStatus, a.namesCrontab = containsAny(text, "$?", "${?"), strings.Contains(text, "crontab")
+		a.hasHereDocument = strings.Contains(text, "<<")
+		a.functions = listFunctions(file)
+		a.visitList(file.Stmts, passed, scope{})
+	}
+	return a
+}
+
+func listFunctions(file *syntax.File) map[string]*syntax.Stmt {
+	functions := map[string]*syntax.Stmt{}
+	for node := range syntax.Preorder(file) {
+		if function, ok := node.(*syntax.FuncDecl); ok && function.Name != nil {
+			functions[function.Name.Value] = function.Body
+		}
+	}
+	return functions
+}
+
+// visitList visits statements that run one after the other. last is the fate of the whole list.
+func (a *analysis) visitList(list []*syntax.Stmt, last fate, in scope) {
+	for i, s := range list {
+		switch {
+		case i == len(list)-1:
+			a.visit(s, last, in)
+		case a.readsStatus(list[i+1]):
+			a.visit(s, read, in)
+		case a.failsText(list[i+1]):
+			a.visit(s, passed, in)
+		default:
+			a.visit(s, lost, in)
+		}
+	}
+}
+
+// visitApart is visitList for statements whose `set` does not count after them: a subshell, a function or a branch.
+func (a *analysis) visitApart(list []*syntax.Stmt, last fate, in scope) {
+	outer := a.own
+	a.visitList(list, last, in)
+	a.own = outer
+}
+
+func (a *analysis) visit(s *syntax.Stmt, status fate, in scope) {
+	if s.Background {
+		status, in.inSubshell = passed, true
+	}
+	if status == lost && a.rule.Stops && a.own.errexit != off {
+		a.checkLost(s, in)
+	}
+	if s.Negated {
+		status = asked
+	}
+	in.ignoresErrexit = in.ignoresErrexit || status == tested || status == asked
+	for _, redirect := range s.Redirs {
+		a.visitWords(redirect, s, in)
+	}
+	if !a.visitCompound(s, status, in) {
+		a.visitUnit(s, status, in)
+	}
+}
+
+// visitCompound visits a statement that has the status of one of its parts. It returns false for any other statement.
+func (a *analysis) visitCompound(s *syntax.Stmt, status fate, in scope) bool {
+	switch cmd := s.Cmd.(type) {
+	case nil, *syntax.CoprocClause:
+	case *syntax.Block:
+		a.visitList(cmd.Stmts, status, in)
+	case *syntax.FuncDecl:
+		a.visitApart([]*syntax.Stmt{cmd.Body}, passed, scope{inFunction: true, reprinted: in.reprinted})
+	case *syntax.IfClause:
+		for branch := cmd; branch != nil; branch = branch.Else {
+			a.visitCondition(branch.Cond, in)
+			a.visitApart(branch.Then, status, in)
+		}
+	case *syntax.WhileClause:
+		a.visitCondition(cmd.Cond, in)
+		a.visitApart(cmd.Do, lost, in)
+	case *syntax.ForClause:
+		a.visitWords(cmd.Loop, s, in)
+		a.visitApart(cmd.Do, lost, in)
+	case *syntax.CaseClause:
+		a.visitWords(cmd.Word, s, in)
+		for _, item := range cmd.Items {
+			a.visitApart(item.Stmts, status, in)
+		}
+	case *syntax.TimeClause:
+		if cmd.Stmt != nil {
+			a.visit(cmd.Stmt, status, in)
+		}
+	case *syntax.BinaryCmd:
+		if isPipe(cmd) {
+			return false
+		}
+		a.visit(cmd.X, max(status, tested), in)
+		a.visit(cmd.Y, status, in)
+	default:
+		return false
+	}
+	return true
+}
+
+func (a *analysis) visitCondition(list []*syntax.Stmt, in scope) {
+	in.ignoresErrexit = true
+	a.visitApart(list, asked, in)
+}
+
+// visitUnit visits a simple command, a pipe or a subshell. A failure of these statements is what triggers -e.
+func (a *analysis) visitUnit(s *syntax.Stmt, status fate, in scope) {
+	if a.rule.Stops && a.own.errexit != off {
+		a.addStop(s, status, in)
+	}
+	in.ignoresErrexit = in.ignoresErrexit || status == read && a.own.errexit == unset
+	switch cmd := s.Cmd.(type) {
+	case *syntax.BinaryCmd:
+		a.visitPipe(s, status == asked, in)
+	case *syntax.Subshell:
+		in.inSubshell = true
+		if status != asked {
+			status = passed
+		}
+		a.visitApart(cmd.Stmts, status, in)
+	default:
+		a.visitWords(cmd, s, in)
+		a.visitCall(cmd)
+	}
+}
+
+// addStop corrects -e for one statement. The text goes on after a failure that it reads from $?. It never goes on after a failed
+// cd, also where bash ignores -e, because the next command would work in the wrong directory.
+func (a *analysis) addStop(s *syntax.Stmt, status fate, in scope) {
+	words := ""
+	switch {
+	case status == read && a.own.errexit == unset && a.rule.usesErrexit():
+		words = " && :" // keeps the status
+	case status != lost || in.inCrontabPipe || !calls(s.Cmd, "cd", "pushd"):
+		return
+	case in.inFunction && !in.inSubshell:
+		words = " || return"
+	case in.inFunction || in.ignoresErrexit:
+		words = " || exit"
+	default:
+		return
+	}
+	a.stops = append(a.stops, insertion{findEnd(s), words})
+}
+
+func (a *analysis) visitCall(cmd syntax.Command) {
+	switch program, args := splitCall(cmd); program {
+	case "set":
+		a.own.add(args)
+		a.setsPipefail = a.setsPipefail || a.own.pipefail != unset
+	case "wait":
+		a.awaitsJob = a.awaitsJob || len(args) > 0
+	}
+}
+
+// visitWords visits the substitutions and the uses of PIPESTATUS in node, which is a part of statement s.
+func (a *analysis) visitWords(node syntax.Node, s *syntax.Stmt, in scope) {
+	in.ignoresErrexit, in.inSubshell = true, true
+	syntax.Walk(node, func(node syntax.Node) bool {
+		var list []*syntax.Stmt
+		switch node := node.(type) {
+		case *syntax.CmdSubst:
+			list = node.Stmts
+		case *syntax.ProcSubst:
+			list = node.Stmts
+		case *syntax.ParamExp:
+			if node.Param != nil && node.Param.Value == "PIPESTATUS" {
+				a.leavePipeBefore(s)
+			}
+			return true
+		default:
+			return true
+		}
+		inner := in
+		if inner.reprinted == nil {
+			inner.reprinted = a.findReprinted(list)
+		}
+		a.visitApart(list, passed, inner)
+		return false
+	})
+}
+
+// readsStatus reports whether s begins with a command that uses the status of the statement before s.
+func (a *analysis) readsStatus(s *syntax.Stmt) bool {
+	if !a.namesStatus {
+		return false
+	}
+	first := findFirst(s)
+	if program, _ := splitCall(first); a.functions[program] != nil && !expands(first, "?") {
+		first = findFirst(a.functions[program])
+	}
+	return expands(first, "?")
+}
+
+// findFirst returns the part of a statement that the shell expands first.
+func findFirst(s *syntax.Stmt) syntax.Node {
+	var list []*syntax.Stmt
+	switch cmd := s.Cmd.(type) {
+	case nil, *syntax.FuncDecl, *syntax.ForClause, *syntax.WhileClause:
+	case *syntax.Block:
+		list = cmd.Stmts
+	case *syntax.Subshell:
+		list = cmd.Stmts
+	case *syntax.IfClause:
+		list = cmd.Cond
+	case *syntax.BinaryCmd:
+		return findFirst(cmd.X)
+	case *syntax.CaseClause:
+		return cmd.Word
+	default:
+		return cmd
+	}
+	if len(list) == 0 {
+		return &syntax.Lit{}
+	}
+	return findFirst(list[0])
+}
+
+// failsText reports whether s is an `exit` or `return` that passes a failure on, or reports a failure itself.
+func (a *analysis) failsText(s *syntax.Stmt) bool {
+	program, args := splitCall(s.Cmd)
+	if program != "exit" && program != "return" {
+		return false
+	}
+	code, err := strconv.Atoi(strings.Join(args, ""))
+	return len(args) == 0 || err == nil && code != 0 && !slices.Contains(a.rule.Returns, code)
+}
