@@ -25,7 +25,7 @@ var FactProperties = []model.Property{
 	{Name: "timeout", Kind: model.Duration, Default: "5m", Meaning: "limit for the command", Example: "10s"},
 	{
 		Name: "provider", Kind: model.Choice, Choices: []string{"posix", "shell"}, Default: "posix", Example: "shell",
-		Meaning: "shell runs the command with /bin/sh, and stops at its first failure",
+		Meaning: "shell runs the command with bash, and stops at its first untested failure",
 	},
 	{
 		Name: "shell", Kind: model.Lines, Default: "chosen from the text", Example: "[/bin/bash, -euo, pipefail, -c]",
