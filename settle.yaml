@@ -10,27 +10,27 @@ x-check: &check
 
 tasks:
   # Build ./settle as a release does
-  build: CGO_ENABLED=0 go build -o settle ./cmd/settle
+  build:
+    vars: {os: "${host.os}"}
+    command: CGO_ENABLED=0 GOOS=${var.os} go build -o settle ./cmd/settle
   # Format the Go files
   fmt: '"$(go env GOROOT)/bin/gofmt" -w .bench .ci .packaging cmd manifests model providers resources testdata'
   # Run the quick tier; words after -- replace ./...
   quick: {command: go test -short "$@", arguments: ./...}
   # Run the usual tier; words after -- replace ./...
   test: {command: go test -vet=off "$@", arguments: ./...}
-  # Run scripts of testdata/script, as in settle task script -- ssh_undo
-  script: |
-    [ $# -gt 0 ] || { echo 'name a script after --' >&2; exit 1; }
-    for name in "$@"; do ls "testdata/script/$name.txtar" >/dev/null; done
-    IFS='|'
-    SETTLE_LONG_TESTS=1 go test -vet=off ./cmd/settle/scripts -run "Scripts/^($*)\$"
-  # Run the examples of pages of the manual, as in settle task page -- tasks.md
-  page: |
-    [ $# -gt 0 ] || { echo 'name a page after --' >&2; exit 1; }
-    for name in "$@"; do
-      [ -n "$(find ./*.md cmd -name "$name" -name '*.md')" ] || { echo "no page is named $name" >&2; exit 1; }
-    done
-    IFS='|'
-    SETTLE_LONG_TESTS=1 go test -vet=off ./cmd/settle/docs -run "^TestPages\$/^($*)\$"
+  # Run a script of testdata/script, as in settle task script ssh_undo
+  script:
+    vars: {name: null}
+    command: |
+      ls testdata/script/${var.name}.txtar >/dev/null
+      SETTLE_LONG_TESTS=1 go test -vet=off ./cmd/settle/scripts -run "Scripts/^${var.name}\$"
+  # Run the examples of a page of the manual, as in settle task page tasks.md
+  page:
+    vars: {name: null}
+    command: |
+      [[ -n $(find ./*.md cmd -name ${var.name} -name '*.md') ]] || { echo no page is named ${var.name} >&2; exit 1; }
+      SETTLE_LONG_TESTS=1 go test -vet=off ./cmd/settle/docs -run "^TestPages\$/^${var.name}\$"
   # Rewrite the expected texts
   update: SETTLE_LONG_TESTS=1 go test ./cmd/settle/... ./cmd/internal/report/render ./manifests -update
   # Run the benchmark; give its flags after --

@@ -56,6 +56,9 @@ func (f *filter) scan(text []byte, from int, end bool) int {
 			continue
 		}
 		next := f.redactor.next(f.at, text[i])
+		if text[i] == '\r' {
+			f.hideCutStart(i, next)
+		}
 		if next == 0 && text[i] == esc {
 			length, isIncomplete := measureEscape(text[i:])
 			if isIncomplete && !end {

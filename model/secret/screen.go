@@ -15,6 +15,19 @@ const minPiece = 8
 // screen, if l follows: the mode of the cursor keys, and the alternate screen.
 var screenSwitches = []string{"\x1b[?1", "\x1b[?1049"}
 
+// minCutStart is the length from which the start of a secret is hidden at the end of a row, although no program has the screen.
+// It exceeds minPiece, because such output is stored, and a secret may begin with https:// or an ordinary word.
+const minCutStart = 12
+
+// hideCutStart hides the start of a value that precedes the carriage return at offset end. On a terminal, a program such as ps
+// cuts its lines to the window. next is the state after that byte.
+func (f *filter) hideCutStart(end int, next int32) {
+	nodes := f.redactor.nodes
+	if n := nodes[f.at]; n.depth >= minCutStart && n.found < n.depth && nodes[next].depth <= n.depth {
+		f.add(f.findStart(end, n.depth), end)
+	}
+}
+
 // findSwitch returns the offset of the last of screenSwitches that ends with final, or -1.
 func findSwitch(text []byte, final string) int {
 	last := -1

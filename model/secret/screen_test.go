@@ -21,6 +21,8 @@ func TestPiecesOfAValueOnAScreen(t *testing.T) {
 		{"a short piece", on, "a madeup0\r\n", "a madeup0\r\n"},
 		{"inside a row", on, "a madeup01 b\r\n", "a madeup01 b\r\n"},
 		{"without a screen", "", "a madeup01\r\n", "a madeup01\r\n"},
+		{"a long start without a screen", "a madeup01", "23456\r\nb", "***\r\nb"},
+		{"a long start in a file", "", "a madeup0123456\n", "a madeup0123456\n"},
 		{"after the screen", on + off, "a madeup01\r\n", "a madeup01\r\n"},
 	} {
 		filter := redactor.Stream()
