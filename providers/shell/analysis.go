@@ -13,8 +13,8 @@ import (
 type analysis struct {
 	text      string
 	rule      Rule
-	functions map[string]*syntax.Stmt // the bodies, by name
-	own       settings                // at the current statement
+	functions map[string]function
+	own       settings // at the current statement
 
 	// These save a search below each statement of a text that lacks the word.
 	namesStatus, namesCrontab, hasHereDocument bool
@@ -54,20 +54,33 @@ func analyze(text string, file *syntax.File, rule Rule) *analysis {
 	if file != nil {
 		a.namesStatus, a.namesCrontab = containsAny(text, "$?", "${?"), strings.Contains(text, "crontab")
 		a.hasHereDocument = strings.Contains(text, "<<")
-		a.functions = listFunctions(file)
+		a.functions = a.listFunctions(file)
 		a.visitList(file.Stmts, passed, scope{})
 	}
 	return a
 }
 
-func listFunctions(file *syntax.File) map[string]*syntax.Stmt {
-	functions := map[string]*syntax.Stmt{}
+// function describes a function that the text declares.
+type function struct {
+	readsStatus  bool // its first command reads $?
+	callsCrontab bool
+	endsInExit   bool
+}
+
+func (a *analysis) listFunctions(file *syntax.File) map[string]function {
+	functions := map[string]function{}
 	for node := range syntax.Preorder(file) {
-		if function, ok := node.(*syntax.FuncDecl); ok && function.Name != nil {
-			functions[function.Name.Value] = function.Body
+		if f, ok := node.(*syntax.FuncDecl); ok && f.Name != nil {
+			functions[f.Name.Value] = function{a.readsStatus(f.Body), a.readsCrontab(f.Body), endsIn(f.Body, "exit")}
 		}
 	}
 	return functions
+}
+
+// findFunction returns the function that node calls, or the zero value.
+func (a *analysis) findFunction(node syntax.Node) function {
+	program, _ := splitCall(node)
+	return a.functions[program]
 }
 
 // visitList visits statements that run one after the other. last is the fate of the whole list.
@@ -137,9 +150,7 @@ func (a *analysis) visitCompound(s *syntax.Stmt, status fate, in scope) bool {
 			a.visitApart(item.Stmts, status, in)
 		}
 	case *syntax.TimeClause:
-		if cmd.Stmt != nil {
-			a.visit(cmd.Stmt, status, in)
-		}
+		a.visitTimed(cmd, status, in)
 	case *syntax.BinaryCmd:
 		if isPipe(cmd) {
 			return false
@@ -240,10 +251,7 @@ func (a *analysis) readsStatus(s *syntax.Stmt) bool {
 		return false
 	}
 	first := findFirst(s)
-	if program, _ := splitCall(first); a.functions[program] != nil && !expands(first, "?") {
-		first = findFirst(a.functions[program])
-	}
-	return expands(first, "?")
+	return a.findFunction(first).readsStatus || expands(first, "?")
 }
 
 // findFirst returns the part of a statement that the shell expands first.

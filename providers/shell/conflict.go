@@ -71,7 +71,8 @@ func (a *analysis) judgeLost(s *syntax.Stmt) Cause {
 	default: // its parts are judged
 		return 0
 	}
-	if hasErrexit := a.rule.usesErrexit() || a.own.errexit == on; hasErrexit || !mayFail(s) || a.endsIn(s, "exit") {
+	hasErrexit := a.rule.usesErrexit() || a.own.errexit == on
+	if hasErrexit || !mayFail(s) || a.findFunction(s.Cmd).endsInExit {
 		return 0
 	}
 	return AcceptsCodes
@@ -79,17 +80,15 @@ func (a *analysis) judgeLost(s *syntax.Stmt) Cause {
 
 // judgeList accepts an && list that ends in a jump, such as `curl … && break`, because the lines after it handle the failure.
 func (a *analysis) judgeList(list *syntax.BinaryCmd) Cause {
-	if !hidesFailure(list) || a.own.allowsUncheckedList(list) || a.endsIn(list.Y, "break", "continue", "exit", "return") {
+	jumps := endsIn(list.Y, "break", "continue", "exit", "return") || a.findFunction(list.Y.Cmd).endsInExit
+	if jumps || !hidesFailure(list) || a.own.allowsUncheckedList(list) {
 		return 0
 	}
 	return PrecedesAnd
 }
 
-// endsIn reports whether s is one of these builtins, a group that ends in such a builtin, or a function that ends in `exit`.
-func (a *analysis) endsIn(s *syntax.Stmt, builtins ...string) bool {
-	if program, _ := splitCall(s.Cmd); a.functions[program] != nil {
-		s, builtins = a.functions[program], []string{"exit"}
-	}
+// endsIn reports whether s is one of these builtins, or a group that ends in such a builtin.
+func endsIn(s *syntax.Stmt, builtins ...string) bool {
 	if block, ok := s.Cmd.(*syntax.Block); ok && len(block.Stmts) > 0 {
 		s = block.Stmts[len(block.Stmts)-1]
 	}

@@ -84,6 +84,9 @@ func findEnd(s *syntax.Stmt) (end uint) {
 	if binary, ok := s.Cmd.(*syntax.BinaryCmd); ok {
 		return findEnd(binary.Y)
 	}
+	if timed, ok := s.Cmd.(*syntax.TimeClause); ok && timed.Stmt != nil {
+		return findEnd(timed.Stmt)
+	}
 	if s.Cmd != nil {
 		end = s.Cmd.End().Offset()
 	}

@@ -6,7 +6,6 @@ import (
 	"path/filepath"
 	"runtime"
 	"slices"
-	"strings"
 	"sync"
 )
 
@@ -121,7 +120,7 @@ func (s System) checkDash(text string, found *analysis) error {
 		return errNoPipefail
 	case !needsBash(text):
 		return nil
-	case strings.HasPrefix(strings.TrimSpace(text), "#!") && s.Bash != "":
+	case s.Bash != "":
 		return errShebang
 	}
 	return errNoBash

@@ -142,7 +142,7 @@ func TestWithoutBashATextRunsInBusyBox(t *testing.T) {
 		{"fail; echo $? | cat", "7"},
 		{"f() { cd missing; echo inside; }; f || echo handled", "handled"},
 		{"if seq 300000 | grep -q 7; then echo yes; fi | cat", "yes"},
-		{"inactive | grep -q inactive; echo on", "on"},
+		{"time inactive | grep -q inactive; time grep z list | wc -l", "0"},
 		{"grep z list | wc -l; fail | grep z | wc -l", "0 0 exit 7"},
 		{"(crontab -l; echo job) | crontab -; true | cat", "job"},
 		{"set +o pipefail; fail | cat; echo on", "on"},

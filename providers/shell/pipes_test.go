@@ -117,6 +117,7 @@ func TestAPipeIsCheckedInEveryPlace(t *testing.T) {
 		{"tail -f /dev/null & jobs -p | xargs kill; wait; echo on", "on"},
 		{"f() { cat <<E | tr a b\na\nE\n}; export -f f; bash -ec f", "b"},
 		{">f fail | cat; echo on", "exit 7"},
+		{"v=$(time fail | cat); echo on", "exit 7"},
 		{"! fail | cat || exit 3; echo on", "on"},
 	})
 }

@@ -22,6 +22,8 @@ func (f form) Form() []byte {
 	return []byte(f.text)
 }
 
+func (f form) FormWithoutMode() []byte { return f.Form() }
+
 // newApply reads words such as "service#a=2:failed": an id, the form of its question, and what the apply has made of it.
 // Without a form, the manifest has no question of that id.
 func newApply(text string) *health.Apply {
