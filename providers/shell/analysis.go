@@ -192,7 +192,7 @@ func (a *analysis) visitUnit(s *syntax.Stmt, status fate, in scope) {
 // addStop corrects -e for one statement. The text goes on after a failure that it reads from $?. It never goes on after a failed
 // cd, also where bash ignores -e, because the next command would work in the wrong directory.
 func (a *analysis) addStop(s *syntax.Stmt, status fate, in scope) {
-	words := ""
+	var words string
 	switch {
 	case status == read && a.own.errexit == unset && a.rule.usesErrexit():
 		words = " && :" // keeps the status

@@ -68,24 +68,28 @@ func (s System) Prepare(text string, rule Rule) (Launch, error) {
 	}
 	found := analyze(text, file, rule)
 	words, isBash := s.chooseShell(shebang, found.needsPipefail())
-	if !isBash && s.IsDash {
-		if err := s.checkDash(text, found); err != nil {
-			return Launch{}, err
-		}
+	if err := s.checkDash(text, found, isBash); err != nil {
+		return Launch{}, err
 	}
 	insertions, usesPipefail := found.listInsertions(isBash)
 	if shebang == nil && isBash && s.ReadsEscapes {
 		insertions = append(insertions, listEchoOptions(text, file)...)
 	}
 	script, isPlaced := insert(text, file, insertions)
-	if rule.usesErrexit() && readShebangSettings(text).errexit == unset {
-		words = append(words, "-e")
-	}
-	if usesPipefail || !isPlaced && found.checksPipes() {
-		words = append(words, "-o", "pipefail")
-	}
+	words = append(words, listOptions(text, rule, usesPipefail || !isPlaced && found.checksPipes())...)
 	hasEffect := shebang != nil || script != text || found.checksPipes()
 	return Launch{Words: words, Text: script, IsSingle: !hasEffect && file != nil && !runsSeveral(file)}, nil
+}
+
+// listOptions returns the options that follow the shell. A #! line with -e or +e keeps its choice.
+func listOptions(text string, rule Rule, usesPipefail bool) (options []string) {
+	if rule.usesErrexit() && readShebangSettings(text).errexit == unset {
+		options = append(options, "-e")
+	}
+	if usesPipefail {
+		options = append(options, "-o", "pipefail")
+	}
+	return options
 }
 
 // chooseShell returns the shell for a text with this #! line, and whether that shell is bash. bash replaces the sh of a #! line
@@ -113,9 +117,11 @@ func (s System) chooseShell(shebang []string, needsPipefail bool) (words []strin
 	return slices.Concat(shebang[:at], bash, shebang[at+1:]), true
 }
 
-// checkDash returns why dash cannot run a text. dash itself would report that only after the earlier lines have run.
-func (s System) checkDash(text string, found *analysis) error {
+// checkDash returns why a text cannot run if its shell is dash. dash itself would report that only after the earlier lines have run.
+func (s System) checkDash(text string, found *analysis, isBash bool) error {
 	switch {
+	case isBash || !s.IsDash:
+		return nil
 	case found.needsPipefail():
 		return errNoPipefail
 	case !needsBash(text):
