@@ -4,6 +4,7 @@ package upgrade
 
 import (
 	"encoding/json"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -62,11 +63,31 @@ func TestAFaultKeepsItsAgeAndHidesItsSecret(t *testing.T) {
 	})
 }
 
+// storedForm matches the definition of a check in the file of questions, which is base64.
+var storedForm = regexp.MustCompile(`"form":"[^"]*"`)
+
+// readQuestions returns the file of questions with each definition decoded, and without the mode of a shell text.
+func (s site) readQuestions() string {
+	return storedForm.ReplaceAllStringFunc(s.run(0, "cat state/watched/questions"), func(field string) string {
+		var question struct{ Form []byte }
+		if err := json.Unmarshal([]byte("{"+field+"}"), &question); err != nil {
+			s.Fatal(err)
+		}
+		return strings.Replace(string(question.Form), "launch_mode 4 stop\n", "", 1)
+	})
+}
+
+// An apply adds the mode to a stored shell text, so that settle check runs the text in the same shell as an apply does.
 func TestAnApplyLeavesTheStoredQuestionsAsTheyAre(t *testing.T) {
 	eachReleaseWithAlerts(t, func(s site) {
-		questions := s.run(0, "cat state/watched/questions")
+		questions, answers := s.readQuestions(), s.readHealth(0, "cat watched.json")
 		s.run(0, "settle apply --strict --detailed-exitcode watched/settle.yaml")
-		s.wantOutput("cat state/watched/questions", questions)
+		if diff := cmp.Diff(questions, s.readQuestions()); diff != "" {
+			s.Errorf("the questions have changed:\n%s", diff)
+		}
+		if diff := cmp.Diff(answers, s.readHealth(1, "settle check --name watched -o json")); diff != "" {
+			s.Errorf("the fault has lost its age:\n%s", diff)
+		}
 	})
 }
 

@@ -8,7 +8,7 @@ import (
 )
 
 // chosenShell is the line of a plan for a text with several commands. Releases before 0.12 started such a text without -e.
-const chosenShell = "shell: /bin/sh -e -c"
+const chosenShell = "shell: /bin/bash --norc -p -e -c"
 
 // Earlier releases started every shell text with the words that `shell: [/bin/sh, -c]` gives today. So the test records a
 // success with that key, and then deletes the key. The recorded build shows that the digest of those words is unchanged.
