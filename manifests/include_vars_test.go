@@ -150,7 +150,7 @@ func TestMistakesInValuesAtAnInclude(t *testing.T) {
 			"m.yaml:2:38: exec#a: description: ${var.root}: root depends on a value that the include at m.yaml:1:17 gives, so it exists only there; declare it in the manifest"},
 		{"without file", folder{"m.yaml": "include: {vars: {site: blue}}\n"}, nil, "m.yaml:1:10: include: an entry without file; write {file: PATH, vars: {NAME: VALUE}}"},
 		{"the path as a key", folder{"m.yaml": "include: [{v.yaml: {site: blue}}]\n"}, nil, "m.yaml:1:12: include: unknown key \"v.yaml\"; write {file: v.yaml, vars: {NAME: VALUE}}"},
-		{"another word", folder{"m.yaml": "include: {path: v.yaml}\n"}, nil, "m.yaml:1:11: include: unknown key \"path\"; did you mean \"file\"?"},
+		{"another word", folder{"m.yaml": "include: {path: v.yaml, vars: {}}\n"}, nil, "m.yaml:1:11: include: unknown key \"path\"; did you mean \"file\"?"},
 		{"no map", folder{"m.yaml": "include: {file: v.yaml, vars: [site]}\n"}, nil, "m.yaml:1:31: include: want a map of variables, got a list; write {NAME: VALUE}"},
 		{"a file that includes itself with others", folder{"m.yaml": "include: {file: v.yaml, vars: {n: 1}}\n", "v.yaml": "include: {file: v.yaml, vars: {n: 2}}\n"}, nil, "v.yaml:1:17: include: v.yaml includes itself"},
 	} {

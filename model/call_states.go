@@ -24,9 +24,9 @@ func (r *Resource) ReplacesOtherCalls() bool {
 
 // ListOtherCalls returns the sorted ids of the other calls of r's task that have a last state.
 func (m *Memory) ListOtherCalls(r *Resource) (ids []string) {
-	own := r.ID()
+	own, alias := r.ID(), r.AliasID()
 	for id := range m.LastStates {
-		if id != own && r.Signature().HasCall(id) {
+		if id != own && id != alias && r.Signature().HasCall(id) {
 			ids = append(ids, id)
 		}
 	}
@@ -34,9 +34,9 @@ func (m *Memory) ListOtherCalls(r *Resource) (ids []string) {
 	return ids
 }
 
-// KeepCalls maps each call with a last state to whether the state keeps it. It omits the calls in declared, which has the ids of the
+// MapKeptCalls maps each call with a last state to whether the state keeps it. It omits the calls in declared, which has the ids of the
 // manifest's resources.
-func (m *Memory) KeepCalls(tasks Tasks, declared map[string]bool) map[string]bool {
+func (m *Memory) MapKeptCalls(tasks Tasks, declared map[string]bool) map[string]bool {
 	if len(tasks) == 0 {
 		return nil
 	}

@@ -10,7 +10,7 @@ import (
 )
 
 var deploySignature = &model.Signature{Task: "deploy", Parameters: []model.Parameter{
-	{Name: "env", IsRequired: true}, {Name: "count", Default: "1"}, {Name: "tag", IsRequired: true},
+	{Name: "env", IsRequired: true}, {Name: "count", Default: "1", HasLiteral: true}, {Name: "tag", IsRequired: true},
 }}
 
 func TestBindNamesTheCall(t *testing.T) {

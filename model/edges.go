@@ -47,6 +47,8 @@ type Edge struct {
 	On      int      // the dependency's index in Manifest.Resources
 	Refresh bool     // a change of the dependency refreshes this resource
 	By      EdgeKind // the cause of the edge
+	// IsForDefaults is set if the dependency is a task with `vars` that runs unasked, because it generates an input.
+	IsForDefaults bool
 }
 
 // EdgeKind is the cause of an edge. It is one byte, because a manifest may have a million edges.

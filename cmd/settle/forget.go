@@ -84,7 +84,7 @@ func (c *forgetCommand) run(a *app) []exit.Ending {
 		records, known := state.Forget(ref, o.Manifest, memory)
 		var moved []model.Record
 		if known { // ref may be the corrected name of a failed command
-			moved = state.FollowRenames(o.Manifest, &memory)
+			moved = state.FollowRenames(o.Manifest, o.Manifest, &memory)
 		}
 		dropped := state.ListForgotten(memory, records)
 		items, err := forgetLoopItems(j, o.Store, o.Manifest, ref)

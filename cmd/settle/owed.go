@@ -45,7 +45,7 @@ func (c *owedCommand) run(a *app) []exit.Ending {
 	}
 	isKnown := !snap.Lost && snap.Outdated == nil
 	if whole {
-		state.FollowRenames(o.Manifest, &memory)
+		state.FollowRenames(o.Manifest, o.Manifest, &memory)
 	}
 	refreshes, unfinished := render.ListOwed(&memory, o.Manifest, whole)
 	if c.Output == "json" {

@@ -36,6 +36,18 @@ func findManifest(file string) (taskManifest, error) {
 	return found, err
 }
 
+// findIncludingManifest returns the manifest that has the state of the tasks in ./settle.yaml, if that is another manifest.
+// Otherwise it returns "".
+func findIncludingManifest() string {
+	if !isRegularFile(argfiles.DefaultManifest) {
+		return ""
+	}
+	if found, err := findManifest(""); err == nil && found.namespace != "" {
+		return found.path
+	}
+	return ""
+}
+
 // findNamespace returns the namespace that the manifest at path gives to the file included, or "".
 func findNamespace(path, included string) string {
 	if !isRegularFile(path) {

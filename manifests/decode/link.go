@@ -41,9 +41,11 @@ func (s Stages) Link(declarations []*Declaration, visit func(*Declaration)) {
 		visit(c)
 	})
 	for _, typed := range k.Calls {
+		id := "exec#" + typed.Task // a value on the command line may have removed the task
 		if t := k.recipes[typed.Task]; t != nil {
-			k.addCall(t, typed.Values, site{pos: model.Pos{File: "settle task " + typed.Task}})
+			id = k.addCall(t, typed.Values, site{pos: model.Pos{File: "settle task " + typed.Task}})
 		}
+		k.out.CallNames = append(k.out.CallNames, strings.TrimPrefix(id, "exec#"))
 	}
 	for i := range k.out.Checks {
 		c := &k.out.Checks[i]
@@ -130,18 +132,18 @@ func (k *linker) link(reference *model.Value, at site) {
 	if ref.Type != "exec" && ref.Type != model.FactType {
 		return
 	}
-	var words []string // if it may be a call
+	var words callWords // if it may be a call
 	for namespace := range model.ListNamespaces(at.namespace()) {
 		id := ref.Type + "#" + namespace + ref.Name
 		if k.declared[id] && k.recipes[namespace+ref.Name] == nil {
 			reference.Text = spellLike(reference.Text, id, at)
 			return
 		}
-		if words == nil {
+		if words.task == "" {
 			words = k.splitCall(ref, at)
 		}
-		if t := k.recipes[namespace+words[0]]; t != nil && ref.Type == "exec" {
-			reference.Text = spellLike(reference.Text, k.linkCall(t, words[1:], at), at)
+		if t := k.recipes[namespace+words.task]; t != nil && ref.Type == "exec" {
+			reference.Text = spellLike(reference.Text, k.linkCall(t, words, at), at)
 			return
 		}
 		if k.refuseValues(namespace, words, at) {

@@ -3,13 +3,16 @@ package decode
 import (
 	"cmp"
 	"maps"
+	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/kballard/go-shellquote"
 	"gopkg.in/yaml.v3"
 
 	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/manifests/eval"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/budget"
@@ -40,31 +43,46 @@ func findItem(at site) *yaml.Node {
 	return nil
 }
 
-// splitCall returns the words of a reference, at least one. It splits them as a shell does, and an inserted value stays one word.
-// A reference that is a single expression is split after it is evaluated.
-func (k *linker) splitCall(ref model.Ref, at site) []string {
-	if !strings.Contains(ref.Name, " ") || k.recipes[at.namespace()+ref.Name] != nil {
-		return []string{ref.Name}
+// callWords are the words of a reference. An inserted value stays one word, and is never read as NAME=VALUE.
+type callWords struct {
+	task     string
+	values   []string // the words after the task, with a marker in place of each expression
+	inserted []string // the values of the expressions
+}
+
+// marker matches a place of an expression, with its index in callWords.inserted.
+var marker = model.Pattern(regexp.QuoteMeta(model.PlaceholderByte) + `\d+;`)
+
+// fill returns a word with its inserted values.
+func (w callWords) fill(word string) string {
+	if w.inserted == nil {
+		return word
 	}
-	text, inserted := ref.Name, []string(nil)
+	return marker().ReplaceAllStringFunc(word, func(found string) string {
+		n, _ := strconv.Atoi(found[len(model.PlaceholderByte) : len(found)-1]) // blankValues has written the number
+		return w.inserted[n]
+	})
+}
+
+// splitCall splits a reference as a shell does. A reference that is a single expression is split after it is evaluated.
+func (k *linker) splitCall(ref model.Ref, at site) callWords {
+	whole := callWords{task: ref.Name}
+	if !strings.Contains(ref.Name, " ") || k.recipes[at.namespace()+ref.Name] != nil {
+		return whole
+	}
+	text, w := ref.Name, callWords{}
 	if n := findItem(at); n != nil && strings.Contains(value.AsPattern(n.Value), " ") {
-		text, inserted = k.blankValues(n, at)
+		text, w.inserted = k.blankValues(n, at)
 	}
 	words, err := shellquote.Split(strings.TrimPrefix(text, "exec#"))
 	if err != nil || len(words) == 0 {
-		return []string{ref.Name}
+		return whole
 	}
-	for i, word := range words {
-		parts := strings.Split(word, model.PlaceholderByte)
-		for j := 1; j < len(parts) && len(inserted) > 0; j++ {
-			parts[j], inserted = inserted[0]+parts[j], inserted[1:]
-		}
-		words[i] = strings.Join(parts, "")
-	}
-	return words
+	w.task, w.values = w.fill(words[0]), words[1:]
+	return w
 }
 
-// blankValues returns the text of n with model.PlaceholderByte in place of each expression, and the values of these.
+// blankValues returns the text of n with a marker in place of each expression, and the values of the expressions.
 func (k *linker) blankValues(n *yaml.Node, at site) (text string, inserted []string) {
 	var blanked strings.Builder
 	frame := at.from.call.frameFor(at.from.Frame.In(at.subject.Property))
@@ -76,32 +94,32 @@ func (k *linker) blankValues(n *yaml.Node, at site) (text string, inserted []str
 		}
 		result, _, _ := k.env.Evaluate(frame, withText(n, p.Text))
 		put, _ := value.Text(result)
+		blanked.WriteString(model.PlaceholderByte + strconv.Itoa(len(inserted)) + ";")
 		inserted = append(inserted, put)
-		blanked.WriteString(model.PlaceholderByte)
 	}
 	return blanked.String(), inserted
 }
 
 // refuseValues reports a reference that passes NAME=VALUE to a command of the namespace that has no `vars`.
-func (k *linker) refuseValues(namespace string, words []string, at site) (isRefused bool) {
-	if len(words) < 2 || !k.declared["exec#"+namespace+words[0]] {
+func (k *linker) refuseValues(namespace string, words callWords, at site) (isRefused bool) {
+	if len(words.values) == 0 || !k.declared["exec#"+namespace+words.task] {
 		return false
 	}
-	name, _, isAssignment := model.CutAssignment(words[1])
+	name, _, isAssignment := model.CutAssignment(words.values[0])
 	if isAssignment {
-		k.refuse(at.subject, at.pos, nil, namespace+words[0]+" has no variable "+name, "declare it under the vars of that task")
+		k.refuse(at.subject, at.pos, nil, namespace+words.task+" has no variable "+name, "declare it under the vars of that task")
 	}
 	return isAssignment
 }
 
 // linkCall returns the id of the call of t with these words.
-func (k *linker) linkCall(t *recipe, words []string, at site) string {
+func (k *linker) linkCall(t *recipe, words callWords, at site) string {
 	s, id := t.signature, "exec#"+t.signature.Task
 	standsForAll := slices.Contains([]string{"covers", entry.Pins, "before", entry.Closes}, at.subject.Property)
-	if standsForAll && len(words) == 0 {
+	if standsForAll && len(words.values) == 0 {
 		return id
 	}
-	b, err := s.Bind(words)
+	b, err := s.Bind(words.values)
 	advice := model.Advice{Suggestion: "write " + s.String()}
 	switch {
 	case err != nil:
@@ -118,6 +136,9 @@ func (k *linker) linkCall(t *recipe, words []string, at site) string {
 	case at.isSample():
 		return id
 	default:
+		for name, text := range b.Values {
+			b.Values[name] = words.fill(text)
+		}
 		return k.addCall(t, b.Values, at)
 	}
 	k.refuse(at.subject, at.pos, nil, advice.Message, advice.Suggestion)
@@ -134,20 +155,18 @@ func (k *linker) addUnlinked(s *model.Signature) string {
 // addCall returns the id of the call of t with these values, and decodes that call if it is new.
 func (k *linker) addCall(t *recipe, values map[string]string, at site) string {
 	s, call := t.signature, t.signature.Call(values)
+	k.env.DropComputedDefaults(eval.Frame{File: t.file.File, Scope: t.file.scope, Item: t.resource.each}, t.item.Vars, &call)
 	if len(call.Values) == 0 {
 		return "exec#" + s.Task
 	}
-	shown := k.hideSecrets(t, call.Values)
+	shown := k.nameValues(t, call.Values)
 	id, depth := "exec#"+s.Spell(shown), 1
 	if at.from != nil {
 		depth += at.from.depth
 	}
-	switch known := k.calls[id]; {
-	case maps.Equal(known, call.Values):
+	switch {
+	case k.calls[id] != nil:
 		return id
-	case known != nil:
-		k.refuse(at.subject, at.pos, nil, "two calls of "+s.Task+" differ only in a secret, which is no part of their names",
-			"give the task another variable that tells them apart")
 	case depth > maxCallDepth:
 		k.refuse(at.subject, at.pos, nil, s.Task+" calls itself with ever new values", "write a loop in its command")
 	case k.sink.Count() == 0 && k.sink.Spend(at.pos, budget.Resources, 1): // after an error, each further call may repeat it
@@ -162,15 +181,27 @@ func (k *linker) addCall(t *recipe, values map[string]string, at site) string {
 	return k.addUnlinked(s)
 }
 
+// nameValues returns the values for the name of a call. If another call differs only in a secret, the hidden values get a number.
+func (k *linker) nameValues(t *recipe, values map[string]string) map[string]string {
+	hidden := k.hideSecrets(t, values)
+	for number := 1; ; number++ {
+		shown := maps.Clone(hidden)
+		for name, text := range hidden {
+			if number > 1 && text != values[name] {
+				shown[name] = text + "," + strconv.Itoa(number)
+			}
+		}
+		if known := k.calls["exec#"+t.signature.Spell(shown)]; known == nil || maps.Equal(known, values) || maps.Equal(hidden, values) {
+			return shown
+		}
+	}
+}
+
 // hideSecrets returns the values with *** in place of secrets, because the name of a call is stored and printed without redaction.
 func (k *linker) hideSecrets(t *recipe, values map[string]string) map[string]string {
 	shown := map[string]string{}
 	for name, text := range values {
 		k.env.AddCommandCredentials(text)
-		if k.env.IsSecretParameter(t.item.Vars, name) {
-			shown[name] = "***"
-			continue
-		}
 		var contained []string
 		for _, known := range slices.Concat(k.env.SecretValues(k.Secrets), k.listTokens(name+"="+text)) {
 			if strings.Contains(text, known) {
@@ -180,6 +211,9 @@ func (k *linker) hideSecrets(t *recipe, values map[string]string) map[string]str
 		}
 		redactor, _ := secret.New(contained)
 		shown[name] = secret.HideInCommand(redactor.Redact(text))
+		if k.env.IsSecretParameter(t.item.Vars, name) || k.IsSecretName != nil && k.IsSecretName(name) {
+			shown[name] = "***"
+		}
 	}
 	return shown
 }

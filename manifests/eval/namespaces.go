@@ -4,6 +4,8 @@ import (
 	"maps"
 	"slices"
 	"strings"
+
+	"github.com/settle-cm/settle/model"
 )
 
 // An include with a name opens a namespace. The variables and facts that its files declare belong to their Scope, so they hide
@@ -39,6 +41,28 @@ func (vs *variables) findInNamespace(name string) *variable {
 		}
 	}
 	return nil
+}
+
+// findTyped returns the variable that a name on the command line stands for. The name starts in e.typedNamespace.
+func (e *Env) findTyped(name string) *variable {
+	for namespace := range model.ListNamespaces(e.typedNamespace) {
+		if v := e.vars.findInNamespace(namespace + name); v != nil {
+			return v
+		}
+	}
+	return e.vars.byName[name]
+}
+
+// giveInNamespaces gives the value of SETTLE_VAR_NAME to the variable of that name in each namespace, as it would if the file were
+// called alone. A value of the include wins. It reports whether there is such a variable.
+func (e *Env) giveInNamespaces(name string, g given) (isFound bool) {
+	for _, s := range e.vars.scopes {
+		if v := s.vars[name]; s.namespace != "" && v != nil && v.overrides == nil {
+			e.give(v, g)
+			v.isSetting, isFound = true, true
+		}
+	}
+	return isFound
 }
 
 // ListNamespacedVariables returns the full names of the variables in namespaces.

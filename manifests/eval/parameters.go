@@ -1,10 +1,12 @@
 package eval
 
 import (
+	"slices"
 	"strings"
 
 	"gopkg.in/yaml.v3"
 
+	"github.com/settle-cm/settle/manifests/internal/digests"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/budget"
@@ -44,11 +46,9 @@ func describeParameter(name string, declared *yaml.Node) model.Parameter {
 	}
 	switch {
 	case fallback == nil || parse.IsNull(fallback):
-		p.IsRequired, p.IsComputed = !isOptional, isOptional
-	case fallback.Kind != yaml.ScalarNode || value.HasExpression(fallback.Value):
-		p.IsComputed = true
-	default:
-		p.Default = fallback.Value
+		p.IsRequired = !isOptional
+	case fallback.Kind == yaml.ScalarNode && !value.HasExpression(fallback.Value):
+		p.Default, p.HasLiteral = fallback.Value, true
 	}
 	return p
 }
@@ -70,6 +70,28 @@ func (e *Env) OpenCall(f Frame, vars *yaml.Node, call *model.TaskCall, at model.
 		e.checkVariable(s.vars[name], false)
 	}
 	return s
+}
+
+// DropComputedDefaults removes each value from a call that equals what the parameter's default evaluates to. It keeps the value if
+// the default uses a fact, because the name of a call must not change when that fact is read.
+func (e *Env) DropComputedDefaults(f Frame, vars *yaml.Node, call *model.TaskCall) {
+	for _, p := range call.Parameters {
+		text, isGiven := call.Values[p.Name]
+		if !isGiven || p.IsRequired || p.HasLiteral {
+			continue
+		}
+		s, factReads := e.declareParameters(f, vars, call.Signature), e.factReads
+		for name, other := range call.Values {
+			if name != p.Name {
+				s.vars[name].given, s.vars[name].isNull = given{value: other, by: "the call of " + call.Task, at: s.vars[name].pos}, false
+			}
+		}
+		result, _, ok := e.Value(s, p.Name)
+		fallback, isText := value.Text(result)
+		if isEqual := ok && isText && fallback == text; isEqual && e.factReads == factReads {
+			delete(call.Values, p.Name)
+		}
+	}
 }
 
 // OpenSampleCall is like OpenCall, but makes up a value for each required parameter. The loader validates the commands and the
@@ -111,6 +133,9 @@ func (e *Env) declareParameters(f Frame, vars *yaml.Node, signature *model.Signa
 			v := &variable{}
 			e.declare(newFrame(f.File, "vars"), key, under, v)
 			v.isListed = e.listed[v.name]
+			if v.fallback != nil && slices.Contains(model.ListUsedVariables(digests.Spell(v.fallback)), v.name) {
+				v.caller = &f // its default means the manifest's variable of that name
+			}
 			s.add(v)
 		}
 	}

@@ -1,6 +1,8 @@
 package outline
 
 import (
+	"slices"
+
 	"gopkg.in/yaml.v3"
 
 	"github.com/settle-cm/settle/manifests/entry"
@@ -37,15 +39,18 @@ func (w walker) checkInline(step *yaml.Node) (ok bool) {
 			`write NAME VARIABLE=VALUE or {command: …}, and quote an item that contains ": "`)
 		return false
 	}
-	for key := range parse.Pairs(step) {
-		switch key.Value {
-		case "alias", "closes", "for_each", "name", "steps", "vars":
-			w.refuse(key, "a command in a list cannot have "+key.Value, "make it a task, and list its name")
+	for key, under := range parse.Pairs(step) {
+		isUndone := key.Value == "undo" && under.Value != "skip" && under.Value != "false"
+		if isUndone || slices.Contains(propertiesOfNamedTasks, key.Value) {
+			w.refuse(key, "a command in a list has no lasting name, so it cannot have "+key.Value, "make it a task, and list its name")
 			return false
 		}
 	}
 	return true
 }
+
+// propertiesOfNamedTasks need a name, or store a record under it. The name of a command in a list changes with its position.
+var propertiesOfNamedTasks = []string{"alias", "closes", "creates", "for_each", "generates", "inputs", "name", "pins", "steps", "vars"}
 
 // WithProperty returns a copy of a task's properties in which key has the value n, or is missing if n is nil.
 func WithProperty(properties *yaml.Node, key string, n *yaml.Node) *yaml.Node {

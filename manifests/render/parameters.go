@@ -81,10 +81,7 @@ func findItem(rendered *yaml.Node, i int) *yaml.Node {
 
 // renderLoop returns a `for_each` that has only the item of a task.
 func renderLoop(written *outline.WrittenTask) *yaml.Node {
-	key, isOfMap := written.ItemKey.(string)
-	if !isOfMap {
-		return &yaml.Node{Kind: yaml.SequenceNode, Content: []*yaml.Node{renderData(written.ItemValue)}}
-	}
+	key, _ := value.Text(written.ItemKey)
 	return &yaml.Node{Kind: yaml.MappingNode, Content: []*yaml.Node{textNode(key, true), renderData(written.ItemValue)}}
 }
 

@@ -40,7 +40,7 @@ func refuseListsInPairs(in entry.Entries, sink *entry.Sink) {
 		}
 		if opener, list := findListOutsidePair(in.Resources, r); list != nil {
 			message := "the items of the list " + list.Name + " run one by one, so " + opener.Name + " would not be open for them"
-			suggestion := "add require: " + opener.Name + " to the items that need it, or list " + opener.Name + " after " + list.Name
+			suggestion := "add require: " + opener.Name + " to the items that need it, or move " + opener.Name + " to the end of require"
 			sink.Refuse(entry.Subject{ID: in.IDs[n], Property: "require"}.Problem(r.Pos, message, suggestion))
 		}
 	}
@@ -52,11 +52,32 @@ func findListOutsidePair(resources []model.Resource, task *model.Resource) (open
 		case e.By != model.ByRequire:
 		case item.IsOpener():
 			opener = item
-		case opener != nil && hasSteps(*item) && !slices.Contains(opener.Pair.Inside, item.ID()):
-			return opener, item
+		case opener != nil:
+			if list = findListOutside(resources, item, opener.Pair, map[*model.Resource]bool{}); list != nil {
+				return opener, list
+			}
 		}
 	}
 	return nil, nil
+}
+
+// findListOutside returns r or a dependency of r that is a list and is not inside the pair, or nil.
+func findListOutside(resources []model.Resource, r *model.Resource, pair *model.CommandPair, isSeen map[*model.Resource]bool) *model.Resource {
+	if isSeen[r] || !r.IsTask() && !hasSteps(*r) {
+		return nil
+	}
+	if isSeen[r] = true; hasSteps(*r) {
+		if slices.Contains(pair.Inside, r.ID()) {
+			return nil
+		}
+		return r
+	}
+	for _, e := range r.Upstream {
+		if list := findListOutside(resources, &resources[e.On], pair, isSeen); list != nil && e.By == model.ByRequire {
+			return list
+		}
+	}
+	return nil
 }
 
 // dropOwnCalls removes the outputs of the other calls of the reader's task from matches. Builds for two systems do not read
@@ -69,10 +90,10 @@ func dropOwnCalls(in entry.Entries, reader int, matches []outputMatch) []outputM
 	return slices.DeleteFunc(slices.Clone(matches), func(m outputMatch) bool { return r.IsCallOfSameTask(&in.Resources[m.resource]) })
 }
 
-// isOtherCall reports whether the reader must not run the generator of its `inputs` unasked. A call with values exists only while
-// something names it, and the call without values would overwrite the outputs of a call that the reader requires.
-func isOtherCall(resources []model.Resource, reader, generator *model.Resource) bool {
-	return generator.IsDerivedTask() || slices.ContainsFunc(reader.Upstream, func(e model.Edge) bool {
+// mayRunUnasked reports whether a reader runs the generator of its `inputs` without `require`. It runs no call with values, which
+// exists only while something names it. If it requires such a call, it does not run the call without values either.
+func mayRunUnasked(resources []model.Resource, reader, generator *model.Resource) bool {
+	return !generator.IsDerivedTask() && !slices.ContainsFunc(reader.Upstream, func(e model.Edge) bool {
 		return e.By == model.ByRequire && generator.IsCallOfSameTask(&resources[e.On])
 	})
 }

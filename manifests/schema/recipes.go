@@ -22,7 +22,8 @@ Each set of values is a task of its own, named like build os=darwin, without the
 		`An opener or a closer cannot have vars.
 
 An item of a list can be a map with command. Reports call it like dist (3). ` +
-		`It cannot have alias, closes, for_each, name, steps or vars.
+		`That name changes with its position, so it cannot have inputs, generates, creates, pins or an undo command, ` +
+		`nor alias, closes, for_each, name, steps or vars.
 
 A task runs its require in the listed order. It splits a literal string under arguments into words; ` +
 		`a single ${…} stays one word, unless its value is a list. ` +

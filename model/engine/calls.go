@@ -16,9 +16,9 @@ func (w *walk) noteCall(n int) {
 	w.lastCalls[r.Signature().Task] = n
 }
 
-// findLaterCall returns another call of the same task that has acted in this walk, or nil. The walk's memory then has an outdated
+// findReplacingCall returns another call of the same task that has acted in this walk, or nil. The walk's memory then has an outdated
 // last state for resource n.
-func (w *walk) findLaterCall(n int) *model.Resource {
+func (w *walk) findReplacingCall(n int) *model.Resource {
 	r := &w.m.Resources[n]
 	if !r.ReplacesOtherCalls() {
 		return nil
@@ -29,14 +29,15 @@ func (w *walk) findLaterCall(n int) *model.Resource {
 	return nil
 }
 
-// dropOtherCalls adds the records that drop the last states of the other calls. Resource n is about to act.
+// dropOtherCalls adds the records that drop the last states of the other calls. Resource n is about to act, or has
+// ended: parallel calls may end in another order than they have begun.
 func (w *walk) dropOtherCalls(n int) {
 	r := &w.m.Resources[n]
 	if !r.ReplacesOtherCalls() {
 		return
 	}
 	ids := w.plan.Memory.ListOtherCalls(r)
-	if other := w.findLaterCall(n); other != nil {
+	if other := w.findReplacingCall(n); other != nil {
 		ids = append(ids, other.ID())
 	}
 	for _, id := range ids {

@@ -70,7 +70,7 @@ func (w *walk) recallLastState(n int) string {
 	if s := w.nodes[n].setback; s != nil && s.result.Acted {
 		return s.result.LastState
 	}
-	if w.findLaterCall(n) != nil {
+	if w.findReplacingCall(n) != nil {
 		return ""
 	}
 	return w.plan.Memory.LastStateOf(&w.m.Resources[n])

@@ -2,7 +2,6 @@ package secret
 
 import (
 	"bytes"
-	"slices"
 	"strings"
 
 	"github.com/settle-cm/settle/model"
@@ -72,17 +71,14 @@ func ListTokens(credentials string) (tokens []string) {
 	return tokens
 }
 
-// OmitPasswords returns text without the passwords and tokens in its URLs, for a digest that a rotation must not change.
-// A user name in front of a password stays, because some services select the database by it.
+// OmitPasswords returns text without the passwords in its URLs, for a digest that a rotation must not change.
+// The user stays, because it may select a database, or be a key that a build embeds.
 func OmitPasswords(text string) string {
 	for _, credentials := range ListCommandCredentials(text) {
 		kept := beforePassword
 		if !isInQuery(credentials) {
-			user, _, hasPassword := strings.Cut(strings.TrimPrefix(credentials, beforeCredentials), ":")
-			if !hasPassword || slices.Contains(ListTokens(credentials), user) {
-				user = ""
-			}
-			kept = beforeCredentials + user + afterCredentials
+			user, _, _ := strings.Cut(strings.TrimPrefix(credentials, beforeCredentials), ":")
+			kept = beforeCredentials + strings.TrimSuffix(user, afterCredentials) + afterCredentials
 		}
 		text = strings.ReplaceAll(text, credentials, kept)
 	}

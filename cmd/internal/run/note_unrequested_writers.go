@@ -29,13 +29,29 @@ func (r *run) noteUnrequestedWriters() {
 			if e.By != model.ByInputs || !writer.OnRequest || selected[writer.ID()] {
 				continue
 			}
-			if id := writer.ID(); !slices.ContainsFunc(writer.Tags, isSkipped) && readsOutputs(reader, writer) {
-				r.l.Report.Warnings = append(r.l.Report.Warnings, r.newInputsNote(reader,
-					"it reads outputs of "+id+", which is not requested, so they may be old",
-					"add require: "+id+" to run both, or require: "+id+"* to use the files as they are"))
+			if !slices.ContainsFunc(writer.Tags, isSkipped) && !readsSelectedCall(whole, reader, writer, selected) && readsOutputs(reader, writer) {
+				r.noteUnrequestedWriter(reader, writer)
 			}
 		}
 	}
+}
+
+func (r *run) noteUnrequestedWriter(reader, writer *model.Resource) {
+	id := writer.ID()
+	advice := "add require: " + id + " to run both"
+	if !writer.IsDerivedTask() { // no pattern matches a call with values
+		advice += ", or require: " + id + "* to use the files as they are"
+	}
+	note := r.newInputsNote(reader, "it reads outputs of "+id+", which is not requested, so they may be old", advice)
+	r.l.Report.Warnings = append(r.l.Report.Warnings, note)
+}
+
+// readsSelectedCall reports whether reader depends on another call of writer's task that the run selects.
+func readsSelectedCall(whole *model.Manifest, reader, writer *model.Resource, selected map[string]bool) bool {
+	return slices.ContainsFunc(reader.Upstream, func(e model.Edge) bool {
+		other := &whole.Resources[e.On]
+		return other.IsCallOfSameTask(writer) && selected[other.ID()]
+	})
 }
 
 // readsOutputs reports whether an input of reader is a file under `generates` or `creates` of writer. A dependency between

@@ -11,7 +11,7 @@ tasks:
   lines: [go vet, go test]
   none: []
   list: [applied]
-  after-list: {command: make, require: list}
+  before-list: {command: make, before: list}
   deploy: {command: ./deploy "$@", undo: ./rollback}
   once: {command: make "$@", creates: out}
   unknown: echo ${var.nope}

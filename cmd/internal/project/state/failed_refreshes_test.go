@@ -70,7 +70,8 @@ func TestTheRefreshOfAFailedCommandGoesToItsSuccessor(t *testing.T) {
 		}
 		records = append(records, state.ListFailedRefreshes(declareSubscribers(row.between), replay, nil, replay().FailedRefreshes)...)
 		memory := replay()
-		records = append(records, state.FollowRenames(declareSubscribers(row.last), &memory)...)
+		last := declareSubscribers(row.last)
+		records = append(records, state.FollowRenames(last, last, &memory)...)
 		if got, stored := describeOwed(memory), describeOwed(replay()); got != row.want || stored != row.want {
 			t.Errorf("%s: the memory has %q and the journal %q, want %q", row.name, got, stored, row.want)
 		}

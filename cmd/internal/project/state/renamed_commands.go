@@ -10,8 +10,8 @@ import (
 
 // FollowRenames moves the open work of commands that are no longer declared to their successors. A command is often its own
 // name, so correcting it renames the resource. FollowRenames updates memory, and returns the records for the journal.
-func FollowRenames(whole *model.Manifest, memory *model.Memory) []model.Record {
-	return slices.Concat(moveCleanups(whole, memory), moveUnfinished(whole, memory), moveFailedRefreshes(whole, memory))
+func FollowRenames(whole, selected *model.Manifest, memory *model.Memory) []model.Record {
+	return slices.Concat(moveCleanups(whole, memory), moveUnfinished(whole, selected, memory), moveFailedRefreshes(whole, memory))
 }
 
 // moveCleanups moves an owed cleanup from an undeclared closer to the command that closes the same opener now.
@@ -49,18 +49,23 @@ func mapClosers(whole *model.Manifest) map[string]string {
 
 // moveUnfinished handles failed commands. If a declared command has a path under `creates` that the failed command left, it
 // takes over the failed command's state, and so runs although the path exists.
-func moveUnfinished(whole *model.Manifest, memory *model.Memory) (records []model.Record) {
+//
+// A task with `vars` is one command for this purpose, so the call in selected takes over the state of any other call.
+func moveUnfinished(whole, selected *model.Manifest, memory *model.Memory) (records []model.Record) {
 	if len(memory.Remains) == 0 {
 		return nil
 	}
-	declared := whole.ListIDs()
+	declared, tasks := whole.ListIDs(), whole.IndexTasks()
 	for _, id := range slices.Sorted(maps.Keys(memory.Remains)) {
-		if declared[id] {
+		candidates := whole
+		if tasks.Find(id) != nil {
+			candidates = selected
+		} else if declared[id] {
 			continue
 		}
 		isOwed := func(o model.OwedRefresh) bool { return o.ID == id }
-		successors := listCreators(whole, memory.Remains[id].Paths)
-		if len(successors) == 0 {
+		successors := listCreators(candidates, memory.Remains[id].Paths)
+		if len(successors) == 0 || slices.Contains(successors, id) {
 			continue // a later manifest may have the path or the name again
 		}
 		for _, successor := range successors {

@@ -7,18 +7,17 @@ import (
 )
 
 // A list under the `require` of a task runs as if its items were typed, so `require: [test, rebuild]` builds again after the
-// list has cleaned. One walk runs each resource once, so such a task gets several selections: one for each item of `require`
-// up to the last list, and then its own.
+// list has cleaned. One walk runs each resource once, so such a task gets several selections. Each required list is hoisted,
+// which means that it gets selections of its own before the task, and so are the dependencies that are listed before that list.
+// The last selection has the task and its remaining dependencies.
 
-// requirement is the part of an item that stands for an item of `require`, or for the rest of the task.
-type requirement struct {
-	// isHidden is set if the item is only a dependency. Otherwise it is a member of a named group.
-	isHidden bool
-	// follows is set for the rest of the task. It has the ids of the items of `require` that have their own selections.
-	follows []string
+// hoisting records what one name has hoisted. Its selections share it.
+type hoisting struct {
+	ids   map[string]bool    // the hoisted resources
+	edges map[[2]string]bool // the dependencies on them that their own selections satisfy, as {dependent, dependency}
 }
 
-// hasLists reports whether the resource with index n is a list, or requires one directly or indirectly.
+// hasLists reports whether the resource with index n is a list, or requires a list directly or indirectly.
 func (x *index) hasLists(n int) bool {
 	if x.leadsToList == nil {
 		x.leadsToList = make([]bool, len(x.whole.Resources))
@@ -32,77 +31,127 @@ func (x *index) hasLists(n int) bool {
 
 func (x *index) requiresLists(e model.Edge) bool { return e.By == model.ByRequire && x.hasLists(e.On) }
 
-// expandRequired returns the selections of commands, which are the ids of the last of items that are no lists. seen has the ids
-// that already have selections for this name.
-func expandRequired(x *index, items []*item, commands []string, seen map[string]bool) (selections []selection) {
-	parent, own := items[len(items)-1], &item{Step: model.Step{IDs: commands}}
-	for _, id := range commands {
-		r := x.find(id)
-		for _, required := range x.listRequiredFirst(r) {
-			if own.follows = append(own.follows, required); seen[required] {
-				continue
-			}
-			if seen == nil {
-				seen = map[string]bool{}
-			}
-			seen[required] = true
-			next := &item{Step: model.Step{IDs: []string{required}}, isRequired: true}
-			next.isHidden = parent.isHidden || !r.IsGroup()
-			selections = append(selections, expandOnce(x, slices.Concat(items, []*item{next}), seen)...)
-		}
-	}
-	if own.follows == nil {
-		return []selection{{names: commands, items: items}}
-	}
-	own.isHidden = parent.isHidden
-	return append(selections, selection{names: commands, items: slices.Concat(items, []*item{own})})
+// hoister builds the selections of the commands that one item names.
+type hoister struct {
+	*hoisting
+	index      *index
+	items      []*item
+	isVisited  map[*model.Resource]bool
+	waiting    []dependency // visited since the last list; they are hoisted only if another list follows
+	selections []selection
 }
 
-// listRequiredFirst returns the ids under the `require` of r, up to the last item that is or requires a list. r may be nil.
-func (x *index) listRequiredFirst(r *model.Resource) (ids []string) {
-	if r == nil || r.IsCloser() {
-		return nil
+// dependency is an item of a `require`.
+type dependency struct {
+	from, on *model.Resource
+	isMember bool // only groups lead to it from a named command
+}
+
+// expandRequired returns the selections of commands, which the last of items names, and none of which is a list. shared is the
+// hoisting of an enclosing required list, or nil.
+func expandRequired(x *index, items []*item, commands []string, shared *hoisting) []selection {
+	parent := items[len(items)-1]
+	var h *hoister
+	for _, id := range commands {
+		r := x.find(id)
+		if r == nil || r.IsCloser() || !slices.ContainsFunc(r.Upstream, x.requiresLists) {
+			continue
+		}
+		if h == nil {
+			h = newHoister(x, items, shared)
+		}
+		h.visit(r, !parent.isDependency)
 	}
-	end := len(r.Upstream)
-	for end > 0 && !x.requiresLists(r.Upstream[end-1]) {
-		end--
+	if h == nil {
+		return []selection{{names: commands, items: items}}
 	}
-	for _, e := range r.Upstream[:end] {
-		if required := &x.whole.Resources[e.On]; e.By == model.ByRequire && required.Pair == nil {
-			ids = append(ids, required.ID())
+	rest := &item{IDs: commands, isDependency: parent.isDependency, hoisted: h.hoisting}
+	return append(h.selections, selection{names: commands, items: slices.Concat(items, []*item{rest})})
+}
+
+func newHoister(x *index, items []*item, shared *hoisting) *hoister {
+	if shared == nil {
+		shared = &hoisting{ids: map[string]bool{}, edges: map[[2]string]bool{}}
+	}
+	return &hoister{hoisting: shared, index: x, items: items, isVisited: map[*model.Resource]bool{}}
+}
+
+// visit follows the `require` of r in the listed order. isMember is set if r is named, or a member of a named group.
+func (h *hoister) visit(r *model.Resource, isMember bool) {
+	if h.isVisited[r] {
+		return
+	}
+	h.isVisited[r] = true
+	for _, e := range r.Upstream {
+		d := dependency{from: r, on: &h.index.whole.Resources[e.On], isMember: isMember && r.IsGroup()}
+		switch {
+		case e.By != model.ByRequire:
+		case hasSteps(d.on):
+			for _, earlier := range append(h.waiting, d) {
+				h.hoist(earlier)
+			}
+			h.waiting = nil
+		default:
+			if d.on.IsGroup() || h.index.hasLists(e.On) {
+				h.visit(d.on, d.isMember)
+			}
+			// A server starts last, and an opener only for the commands that require it.
+			if !d.on.IsGroup() && !d.on.IsConcurrent() && d.on.Pair == nil {
+				h.waiting = append(h.waiting, d)
+			}
 		}
 	}
-	return ids
+}
+
+// hoist adds the selections of a dependency, unless this name has them already.
+func (h *hoister) hoist(d dependency) {
+	id := d.on.ID()
+	isList := hasSteps(d.on)
+	if h.ids[id] && !isList {
+		return // a later selection checks it again if it has guards or `inputs`
+	}
+	h.edges[[2]string{d.from.ID(), id}] = true
+	if h.ids[id] {
+		return
+	}
+	h.ids[id] = true
+	next := &item{IDs: []string{id}, isDependency: !d.isMember, isRequiredList: isList}
+	if !isList {
+		next.hoisted = h.hoisting
+	}
+	h.selections = append(h.selections, expandOnce(h.index, slices.Concat(h.items, []*item{next}), h.hoisting)...)
 }
 
 // last returns the item that selects the names.
 func (t *selection) last() *item { return t.items[len(t.items)-1] }
 
-// skipFollowed returns results for the resources of the current selection that it has only through requirement.follows, so
-// that they do not run again. It keeps what is inside a pair, because the closer has run in between.
-func (s *Selections) skipFollowed() map[string]model.Result {
-	m, follows := s.manifest, newSet(s.current().last().follows)
-	if len(follows) == 0 {
-		return nil
+// skipHoisted adds a result to done for each resource that the current selection has only through a hoisted dependency, so that
+// it does not run again. It keeps what is inside a pair, because the closer has run in between.
+func (s *Selections) skipHoisted(done map[string]model.Result) {
+	m, h := s.manifest, s.current().last().hoisted
+	if h == nil {
+		return
 	}
-	isNeeded, done := make([]bool, len(m.Resources)), map[string]model.Result{}
+	isNeeded, isNamed, openers := make([]bool, len(m.Resources)), newSet(s.names), mapOpeners(m)
 	for _, n := range slices.Backward(m.Order) {
 		r := &m.Resources[n]
-		isStart := slices.Contains(s.names, r.ID()) || s.reloads[r.ID()] || r.IsCloser()
-		mayBeSkipped := follows[r.ID()] && (hasSteps(r) || !isInPair(m, r))
-		if !isStart && (!isNeeded[n] || mayBeSkipped) {
-			done[r.ID()] = s.recallForLater(r)
+		isNeeded[n] = isNeeded[n] || isNamed[r.ID()] || s.reloads[r.ID()]
+		if !isNeeded[n] && !r.IsCloser() {
+			done[r.ID()] = s.repeatResult(r)
 			continue
 		}
 		for _, e := range r.Upstream {
-			isNeeded[e.On] = isNeeded[e.On] || !r.IsCloser() || m.Resources[e.On].IsOpener()
+			on := &m.Resources[e.On]
+			isSatisfied := h.edges[[2]string{r.ID(), on.ID()}] && (hasSteps(on) || openers[on.ID()] == nil)
+			if on.IsOpener() || !isSatisfied && !r.IsCloser() {
+				isNeeded[e.On] = true
+			}
 		}
 	}
-	return done
 }
 
-// recallForLater returns the result of a resource that a later selection does not walk.
-func (s *Selections) recallForLater(r *model.Resource) model.Result {
+// repeatResult returns the result of a resource that an earlier selection has walked, for a selection that skips it.
+func (s *Selections) repeatResult(r *model.Resource) model.Result {
 	earlier := s.results[r.ID()]
 	o := model.Result{ID: r.ID(), Status: model.Stable, Reason: earlier.Reason}
 	if hasSteps(r) && earlier.Reason == "" {
@@ -114,19 +163,43 @@ func (s *Selections) recallForLater(r *model.Resource) model.Result {
 	return o
 }
 
-// repeatsNames reports whether the names of the current selection run although they have run before. That holds for the items
-// of a required list, unless an earlier name has required the list too.
-func (s *Selections) repeatsNames() bool {
-	items := s.current().items
-	for at, it := range slices.Backward(items) {
-		if !it.isRequired {
+// listRepeated returns the commands of the current selection that run although an earlier selection has run them. members are
+// its names with their members. A dependency runs once, except as an item of a list that no earlier name has required.
+func (s *Selections) listRepeated(members []string) map[string]bool {
+	t := s.current()
+	repeated := newSet(members)
+	if h := t.last().hoisted; h != nil {
+		for id := range repeated {
+			repeated[id] = !h.ids[id] || slices.Contains(t.names, id)
+		}
+	}
+	isFirstUse := s.noteRequiredLists()
+	if !t.last().isDependency || isFirstUse && t.isListItem() {
+		return repeated
+	}
+	return nil
+}
+
+// isListItem reports whether a list names the commands of t itself, and not through their `require`.
+func (t *selection) isListItem() bool {
+	it := t.last()
+	if it.hoisted != nil && len(t.items) > 1 && slices.Equal(it.IDs, t.items[len(t.items)-2].IDs) {
+		it = t.items[len(t.items)-2]
+	}
+	return it.group != ""
+}
+
+// noteRequiredLists records the required lists that the current selection belongs to. It reports whether no earlier name has
+// required the innermost of them.
+func (s *Selections) noteRequiredLists() (isFirstUse bool) {
+	for _, it := range s.current().items {
+		if !it.isRequiredList {
 			continue
 		}
-		if s.firstUses[it.IDs[0]] == nil {
-			s.firstUses[it.IDs[0]] = it
+		if s.requiredLists[it.IDs[0]] == nil {
+			s.requiredLists[it.IDs[0]] = it
 		}
-		isListed := slices.ContainsFunc(items[at+1:], func(inner *item) bool { return inner.group != "" })
-		return isListed && s.firstUses[it.IDs[0]] == it
+		isFirstUse = s.requiredLists[it.IDs[0]] == it
 	}
-	return false
+	return isFirstUse
 }

@@ -45,7 +45,7 @@ func mergeMessages(earlier, latest model.Messages) model.Messages {
 
 // explainIdle returns why no command of the finished selection's name has run, or "".
 func (s *Selections) explainIdle(results []model.Result) string {
-	if s.HasConcurrentPhase() && s.underLock == nil || s.current().last().isHidden {
+	if s.HasConcurrentPhase() && s.underLock == nil || s.current().last().isDependency {
 		return ""
 	}
 	var named *model.Resource
@@ -69,7 +69,7 @@ func (s *Selections) explainIdle(results []model.Result) string {
 	if named == nil { // a fact has replaced it by several commands
 		return ""
 	}
-	if named.IsGroup() && s.current().last().follows != nil { // its earlier members have their own selections
+	if named.IsGroup() && s.current().last().hoisted != nil { // its earlier members have their own selections
 		return ""
 	}
 	return s.describeIdle(named, reason, mayForce)

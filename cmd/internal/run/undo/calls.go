@@ -18,6 +18,20 @@ func (h *Hold) HasAbsentCall(whole *model.Manifest) bool {
 	return slices.ContainsFunc(h.ListChanged(), func(id string) bool { return !declared[id] && tasks.Find(id) != nil })
 }
 
+// followCalls gives each held call its present id; see model.Signature.UpdateID.
+func (h *Hold) followCalls(tasks model.Tasks) {
+	for _, id := range h.ListChanged() {
+		task := tasks.Find(id)
+		if task == nil {
+			continue
+		}
+		if now := task.Signature().UpdateID(id); now != id {
+			h.Changes[now], h.Undone[now] = h.Changes[id], h.Undone[id]
+			delete(h.Changes, id)
+		}
+	}
+}
+
 // NoteSuccess records that the call r has succeeded, if another call of its task is held.
 func (h *Hold) NoteSuccess(r *model.Resource) {
 	for _, id := range h.ListChanged() {
@@ -27,7 +41,7 @@ func (h *Hold) NoteSuccess(r *model.Resource) {
 	}
 }
 
-// isSuperseded reports whether another call has succeeded since for each held resource.
+// isSuperseded reports whether Superseded has all held resources.
 func (h *Hold) isSuperseded() bool {
 	isCurrent := func(id string) bool { return !slices.Contains(h.Superseded, id) }
 	return !slices.ContainsFunc(h.ListHeld(), isCurrent)
