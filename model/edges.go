@@ -22,6 +22,8 @@ type Edges struct {
 	// pattern requests none of them, so a call that selects the resource has to select them too.
 	OnRequestMatches []string
 
+	// IsInsidePair is set if the CommandPair.Inside of some pair has the resource.
+	IsInsidePair bool
 	// HasUnselectedPublisher is set if a publisher is not selected. That publisher may still owe a refresh later.
 	HasUnselectedPublisher bool
 	// KeepsPlace is set for an Ansible task. It gets no implicit dependency on a later resource, and may share its

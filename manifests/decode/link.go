@@ -53,8 +53,12 @@ func (s Stages) Link(declarations []*Declaration, visit func(*Declaration)) {
 			k.link(&c.References[j], site{subject: entry.Subject{ID: c.ID, Property: "covers"}})
 		}
 	}
-	for next := 0; next < len(k.all); next++ {
-		k.linkDeclaration(k.all[next])
+	for linked := 0; linked < len(k.all); { // a declaration may add calls
+		added := k.all[linked:]
+		for _, c := range added {
+			k.linkDeclaration(c)
+		}
+		linked += len(added)
 	}
 	k.includeCalls()
 }

@@ -147,7 +147,7 @@ func (g *pairing) enclose(p *pair) {
 		if g.Resources[n].Type == model.FactType {
 			closer.Pair.Facts = append(closer.Pair.Facts, g.IDs[n])
 		} else {
-			closer.Pair.Inside = append(closer.Pair.Inside, g.IDs[n])
+			closer.Pair.Inside, g.Resources[n].IsInsidePair = append(closer.Pair.Inside, g.IDs[n]), true
 		}
 		if !has[n] {
 			closer.Upstream = append(closer.Upstream, model.Edge{On: n, By: model.ByPair})

@@ -16,8 +16,8 @@ import (
 // file decides which commands these are, and run/task_lock.go releases the lock.
 
 // NeedsNoLock reports whether r may run in a call that never takes the lock. whole is its manifest.
-func NeedsNoLock(whole *model.Manifest, r *model.Resource) bool {
-	return isMarkedConcurrent(r) && !r.Publishes() && mayLeaveLock(whole, r)
+func NeedsNoLock(r *model.Resource) bool {
+	return isMarkedConcurrent(r) && !r.Publishes() && mayLeaveLock(r)
 }
 
 // isMarkedConcurrent reports whether the manifest lets r run without the lock.
@@ -27,8 +27,8 @@ func isMarkedConcurrent(r *model.Resource) bool {
 
 // mayLeaveLock reports whether r is outside any pair, which another run could close, and the call is not nested too
 // deeply.
-func mayLeaveLock(whole *model.Manifest, r *model.Resource) bool {
-	return !isInPair(whole, r) && !isNestedTooDeeply()
+func mayLeaveLock(r *model.Resource) bool {
+	return !isInPair(r) && !isNestedTooDeeply()
 }
 
 // MayNeedLockLater reports whether a selection after the first has a resource that needs the lock if it is due. An
@@ -45,12 +45,7 @@ func (c *Call) MayNeedLockLater(whole *model.Manifest) bool {
 }
 
 // isInPair reports whether r is an opener or a closer, or runs between them.
-func isInPair(m *model.Manifest, r *model.Resource) bool {
-	surrounds := func(other model.Resource) bool {
-		return other.Pair != nil && slices.Contains(other.Pair.Inside, r.ID())
-	}
-	return r.Pair != nil || slices.ContainsFunc(m.Resources, surrounds)
-}
+func isInPair(r *model.Resource) bool { return r.Pair != nil || r.IsInsidePair }
 
 // IsServer reports whether r is the server. Its own exit code becomes settle's.
 func (c *Call) IsServer(r *model.Resource) bool {
@@ -59,18 +54,18 @@ func (c *Call) IsServer(r *model.Resource) bool {
 
 func (c *Call) listLastNames() []string { return c.selections[len(c.selections)-1].names }
 
-func (c *Call) mayRunConcurrently(whole *model.Manifest, r *model.Resource) bool {
-	return NeedsNoLock(whole, r) || c.IsServer(r) && mayLeaveLock(whole, r)
+func (c *Call) mayRunConcurrently(r *model.Resource) bool {
+	return NeedsNoLock(r) || c.IsServer(r) && mayLeaveLock(r)
 }
 
 // findConcurrentPhase returns the members of the last selection that need no lock, and that no command under the lock
 // waits for. m has the resources of that selection. A command that may be refreshed counts as being under the lock
 // for its dependencies.
-func (c *Call) findConcurrentPhase(whole, m *model.Manifest, memory *model.Memory) map[string]bool {
+func (c *Call) findConcurrentPhase(m *model.Manifest, memory *model.Memory) map[string]bool {
 	names := c.listLastNames()
 	members, concurrent := listMembers(m, names), map[string]bool{}
 	mayBeLate := func(r *model.Resource) bool { // lock-free members keep their order
-		return c.mayRunConcurrently(whole, r) && (!r.IsLockFree() || slices.Equal(names, []string{r.ID()}))
+		return c.mayRunConcurrently(r) && (!r.IsLockFree() || slices.Equal(names, []string{r.ID()}))
 	}
 	isAwaited := markListedEarlier(m, mayBeLate)
 	for _, n := range slices.Backward(m.Order) {
@@ -92,7 +87,7 @@ func (s *Selections) PredictConcurrentPhase() map[string]bool {
 	if s.HasNext() {
 		return nil
 	}
-	return s.call.findConcurrentPhase(s.run.Project.Whole, s.manifest, s.run.Memory)
+	return s.call.findConcurrentPhase(s.manifest, s.run.Memory)
 }
 
 // deferConcurrent wraps act so that the last selection under the lock skips the concurrent phase.
@@ -137,7 +132,7 @@ func (s *Selections) startOnlyConcurrent(act engine.Act) engine.Act {
 		switch {
 		case rest == nil:
 			return o, nil
-		case !s.call.mayRunConcurrently(s.run.Project.Whole, t.Resource):
+		case !s.call.mayRunConcurrently(t.Resource):
 			s.lacksLock.Store(true)
 			advice := "call settle task again"
 			if MayBeNested() {

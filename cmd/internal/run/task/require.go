@@ -84,7 +84,7 @@ func (c *Call) findSwapsInSelections(p *scope.Project) (problems model.Problems)
 		m := c.indexOf(p.Whole).selectNames(t.names, nil)
 		var concurrent map[string]bool
 		if i == len(c.selections)-1 {
-			concurrent = c.findConcurrentPhase(p.Whole, m, &model.Memory{})
+			concurrent = c.findConcurrentPhase(m, &model.Memory{})
 		}
 		for _, problem := range newRunOrder(m, concurrent).findSwaps() {
 			if !slices.ContainsFunc(problems, func(other model.Problem) bool { return other.ID == problem.ID }) {
@@ -115,7 +115,7 @@ func FindSwaps(whole *model.Manifest) (problems model.Problems) {
 		}
 		call := &Call{selections: []selection{{names: []string{r.ID()}}}}
 		m := model.Selection{Only: call.selections[0].names}.Select(whole)
-		order := newRunOrder(m, call.findConcurrentPhase(whole, m, &model.Memory{}))
+		order := newRunOrder(m, call.findConcurrentPhase(m, &model.Memory{}))
 		if s := order.findSwap(find(m, r.ID())); s != nil {
 			problems = append(problems, s.describe(r))
 		}

@@ -132,7 +132,7 @@ func (s *Selections) skipHoisted(done map[string]model.Result) {
 	if h == nil {
 		return
 	}
-	isNeeded, isNamed, openers := make([]bool, len(m.Resources)), newSet(s.names), mapOpeners(m)
+	isNeeded, isNamed := make([]bool, len(m.Resources)), newSet(s.names)
 	for _, n := range slices.Backward(m.Order) {
 		r := &m.Resources[n]
 		isNeeded[n] = isNeeded[n] || isNamed[r.ID()] || s.reloads[r.ID()]
@@ -142,7 +142,7 @@ func (s *Selections) skipHoisted(done map[string]model.Result) {
 		}
 		for _, e := range r.Upstream {
 			on := &m.Resources[e.On]
-			isSatisfied := h.edges[[2]string{r.ID(), on.ID()}] && (hasSteps(on) || openers[on.ID()] == nil)
+			isSatisfied := h.edges[[2]string{r.ID(), on.ID()}] && (hasSteps(on) || !on.IsInsidePair)
 			if on.IsOpener() || !isSatisfied && !r.IsCloser() {
 				isNeeded[e.On] = true
 			}
