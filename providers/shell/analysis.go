@@ -6,28 +6,30 @@ import (
 	"strings"
 
 	"mvdan.cc/sh/v3/syntax"
+
+	"github.com/settle-cm/settle/model"
 )
 
-// analysis has what a Rule needs in a text. A statement is judged by its surroundings, the next statement and the text's own
-// `set` before it, so a distant line does not change its meaning.
+// analysis has the pipes of a text, the insertions that a Rule needs, and the first conflict with that Rule. A statement is
+// judged by its surroundings, the next statement and the text's own `set` before it, so a distant line does not change its meaning.
 type analysis struct {
 	text      string
 	rule      Rule
 	functions map[string]function
 	own       settings // at the current statement
 
-	// These save a search below each statement of a text that lacks the word.
+	// These say whether the text contains $?, crontab and <<. If not, no statement has to be searched for them.
 	namesStatus, namesCrontab, hasHereDocument bool
 
 	pipes        []*pipe
-	stops        []insertion // what makes -e stop at the right statements, in every shell
+	corrections  []insertion // see correctErrexit
 	conflict     *Conflict   // the first
 	isUnparsed   bool
 	setsPipefail bool // the text turns that option on or off, which dash rejects
 	awaitsJob    bool // the text calls `wait PID`
 }
 
-// fate is what happens to the exit status of a statement.
+// fate is what happens to the exit status of a statement. The order matters: before && or ||, asked overrides tested.
 type fate int
 
 const (
@@ -54,7 +56,7 @@ func analyze(text string, file *syntax.File, rule Rule) *analysis {
 	if file != nil {
 		a.namesStatus, a.namesCrontab = containsAny(text, "$?", "${?"), strings.Contains(text, "crontab")
 		a.hasHereDocument = strings.Contains(text, "<<")
-		a.functions = a.listFunctions(file)
+		a.noteFunctions(file)
 		a.visitList(file.Stmts, passed, scope{})
 	}
 	return a
@@ -65,16 +67,28 @@ type function struct {
 	readsStatus  bool // its first command reads $?
 	callsCrontab bool
 	endsInExit   bool
+	hasLines     bool // see analysis.hasLines
 }
 
-func (a *analysis) listFunctions(file *syntax.File) map[string]function {
-	functions := map[string]function{}
+func (a *analysis) noteFunctions(file *syntax.File) {
+	a.functions = map[string]function{}
 	for node := range syntax.Preorder(file) {
 		if f, ok := node.(*syntax.FuncDecl); ok && f.Name != nil {
-			functions[f.Name.Value] = function{a.readsStatus(f.Body), a.readsCrontab(f.Body), endsIn(f.Body, "exit")}
+			a.functions[f.Name.Value] = function{a.readsStatus(f.Body), a.callsCrontab(f.Body), endsIn(f.Body, "exit"), a.hasLines(f.Body)}
 		}
 	}
-	return functions
+}
+
+// hasLines reports whether node runs several commands that -e stops between, itself or in a function of the text.
+func (a *analysis) hasLines(node syntax.Node) (isFound bool) {
+	syntax.Walk(node, func(node syntax.Node) bool {
+		if _, isSubstitution := node.(*syntax.CmdSubst); isSubstitution {
+			return false
+		}
+		isFound = isFound || isList(node) || a.findFunction(node).hasLines
+		return !isFound
+	})
+	return isFound
 }
 
 // findFunction returns the function that node calls, or the zero value.
@@ -89,10 +103,10 @@ func (a *analysis) visitList(list []*syntax.Stmt, last fate, in scope) {
 		switch {
 		case i == len(list)-1:
 			a.visit(s, last, in)
-		case a.readsStatus(list[i+1]):
-			a.visit(s, read, in)
 		case a.failsText(list[i+1]):
 			a.visit(s, passed, in)
+		case a.readsStatus(list[i+1]):
+			a.visit(s, read, in)
 		default:
 			a.visit(s, lost, in)
 		}
@@ -156,7 +170,7 @@ func (a *analysis) visitCompound(s *syntax.Stmt, status fate, in scope) bool {
 			return false
 		}
 		a.visit(cmd.X, max(status, tested), in)
-		a.visit(cmd.Y, status, in)
+		a.visitApart([]*syntax.Stmt{cmd.Y}, status, in)
 	default:
 		return false
 	}
@@ -170,8 +184,11 @@ func (a *analysis) visitCondition(list []*syntax.Stmt, in scope) {
 
 // visitUnit visits a simple command, a pipe or a subshell. A failure of these statements is what triggers -e.
 func (a *analysis) visitUnit(s *syntax.Stmt, status fate, in scope) {
+	if status == read && a.rule.usesErrexit() && a.hasLines(s) {
+		status = passed // to let the text go on, bash would have to ignore -e in all of these lines
+	}
 	if a.rule.Stops && a.own.errexit != off {
-		a.addStop(s, status, in)
+		a.correctErrexit(s, status, in)
 	}
 	in.ignoresErrexit = in.ignoresErrexit || status == read && a.own.errexit == unset
 	switch cmd := s.Cmd.(type) {
@@ -189,9 +206,9 @@ func (a *analysis) visitUnit(s *syntax.Stmt, status fate, in scope) {
 	}
 }
 
-// addStop corrects -e for one statement. The text goes on after a failure that it reads from $?. It never goes on after a failed
-// cd, also where bash ignores -e, because the next command would work in the wrong directory.
-func (a *analysis) addStop(s *syntax.Stmt, status fate, in scope) {
+// correctErrexit adds an insertion where -e alone would do the wrong thing. The text goes on after a failure that it reads
+// from $?. It never goes on after a failed cd, also where bash ignores -e, because the next command would work in the wrong directory.
+func (a *analysis) correctErrexit(s *syntax.Stmt, status fate, in scope) {
 	var words string
 	switch {
 	case status == read && a.own.errexit == unset && a.rule.usesErrexit():
@@ -205,7 +222,7 @@ func (a *analysis) addStop(s *syntax.Stmt, status fate, in scope) {
 	default:
 		return
 	}
-	a.stops = append(a.stops, insertion{findEnd(s), words})
+	a.corrections = append(a.corrections, insertion{findEnd(s), words})
 }
 
 func (a *analysis) visitCall(cmd syntax.Command) {
@@ -251,7 +268,19 @@ func (a *analysis) readsStatus(s *syntax.Stmt) bool {
 		return false
 	}
 	first := findFirst(s)
-	return a.findFunction(first).readsStatus || expands(first, "?")
+	isFound := false
+	syntax.Walk(first, func(node syntax.Node) bool {
+		switch node := node.(type) {
+		case *syntax.CmdSubst: // its later commands read the status of its earlier ones
+			isFound = isFound || len(node.Stmts) > 0 && a.readsStatus(node.Stmts[0])
+			return false
+		case *syntax.ParamExp:
+			isFound = isFound || node.Param != nil && node.Param.Value == "?"
+		}
+		isFound = isFound || a.findFunction(node).readsStatus
+		return !isFound
+	})
+	return isFound
 }
 
 // findFirst returns the part of a statement that the shell expands first.
@@ -270,13 +299,15 @@ func findFirst(s *syntax.Stmt) syntax.Node {
 	case *syntax.CaseClause:
 		return cmd.Word
 	default:
-		return cmd
+		return s // with its here-documents
 	}
 	if len(list) == 0 {
 		return &syntax.Lit{}
 	}
 	return findFirst(list[0])
 }
+
+var passesStatus = model.Pattern(`^\w+ +"?\$\?"?$`)
 
 // failsText reports whether s is an `exit` or `return` that passes a failure on, or reports a failure itself.
 func (a *analysis) failsText(s *syntax.Stmt) bool {
@@ -285,5 +316,6 @@ func (a *analysis) failsText(s *syntax.Stmt) bool {
 		return false
 	}
 	code, err := strconv.Atoi(strings.Join(args, ""))
-	return len(args) == 0 || err == nil && code != 0 && !slices.Contains(a.rule.Returns, code)
+	source := a.text[s.Cmd.Pos().Offset():s.Cmd.End().Offset()]
+	return len(args) == 0 || passesStatus().MatchString(source) || err == nil && code != 0 && !slices.Contains(a.rule.Returns, code)
 }

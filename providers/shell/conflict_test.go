@@ -20,6 +20,7 @@ func TestFindConflict(t *testing.T) {
 		{"for d in a b; do cd $d && make; done", stops, Conflict{PrecedesAnd, 1, "cd", true}},
 		{"ls | while read d; do cd $d && make; done", stops, Conflict{PrecedesAnd, 1, "cd", true}},
 		{"set -eu; cd build && make\nb", stops, Conflict{PrecedesAnd, 1, "cd", true}},
+		{"set -e; rm -rf dist && mkdir dist; a", stops, Conflict{PrecedesAnd, 1, "rm", false}},
 		{"cd build && make\nset +e", stops, Conflict{PrecedesAnd, 1, "cd", true}},
 		{"dump | gzip >t && mv t f\ndeploy", stops, Conflict{PrecedesAnd, 1, "dump", false}},
 		{"set -euo pipefail; a | b && c\nd", stops, Conflict{PrecedesAnd, 1, "a", false}},
@@ -55,7 +56,7 @@ func TestCorrectTextsHaveNoConflict(t *testing.T) {
 	for _, text := range []string{
 		"cd build && make", "cd build && make || exit 1; a", "(cd build && make); a", "v=$(cd build && pwd); a",
 		"f() { cd build && make; }; f; a", "a && b; echo $?", "a && b; exit", "a && b & c", "if a && b; c; then d; fi",
-		"set +e; cd build && make; a", "set -e; rm -rf dist && mkdir dist; a",
+		"set +e; cd build && make; a",
 		"command -v a && a; b", "systemctl -q is-active a && b; c", "git -C . diff --quiet && a; b", "a | grep -q x && b; c",
 		"{ [ -f a ] || [[ -f b ]]; } && b; c", "a || test -d . && b; c", "V=1 && b; c", "echo a && b; c", "! a && b; c",
 		"for n in 1 2; do curl a && break; done", "while :; do curl a && { echo up; break; }; done",

@@ -207,6 +207,9 @@ func TestFillRaw(t *testing.T) {
 	if want := `echo "a \$x b"`; err != nil || got != want {
 		t.Errorf("a value in raw quotes = %s, %v; want %s", got, err, want)
 	}
+	if got, err := fill(nil, marked("rm % last"), []model.Placeholder{raw("a\n#b#\nc")}); err != nil || got != `rm a \#b# c last` {
+		t.Errorf("raw lines with a # = %s, %v", got, err)
+	}
 	// nothing is to be quoted: nothing has to be understood
 	if got, err := fill([]string{"fish", "-c"}, marked("echo (% '"), []model.Placeholder{raw("ls")}); err != nil || got != "echo (ls '" {
 		t.Errorf("raw alone = %s, %v", got, err)

@@ -14,6 +14,8 @@ type Rule struct {
 	ChecksPipes bool  // a pipe fails if any of its commands fails
 	Stops       bool  // the text stops at its first untested failure
 	Returns     []int // the exit codes that mean success; nil means 0
+
+	HasOnlyValueEscapes bool // each backslash comes from an inserted value, so echo has to print it as it is
 }
 
 // usesErrexit reports whether the shell gets -e. If a code other than 0 means success, a text that stopped halfway could succeed.
@@ -45,7 +47,7 @@ func FindSystem() System {
 	return s
 }
 
-// Launch is a text as it starts.
+// Launch has the shell and the text with which a process starts.
 type Launch struct {
 	Words []string // the shell and its options, without -c
 	Text  string   // the written text with insertions, none of which moves a line
@@ -72,7 +74,7 @@ func (s System) Prepare(text string, rule Rule) (Launch, error) {
 		return Launch{}, err
 	}
 	insertions, usesPipefail := found.listInsertions(isBash)
-	if shebang == nil && isBash && s.ReadsEscapes {
+	if shebang == nil && isBash && s.ReadsEscapes && !rule.HasOnlyValueEscapes {
 		insertions = append(insertions, listEchoOptions(text, file)...)
 	}
 	script, isPlaced := insert(text, file, insertions)

@@ -37,7 +37,7 @@ func ReadNumbered(text string) (found Numbered) {
 		case *syntax.CallExpr:
 			words := literalTexts(node.Args)
 			isReplaced = isReplaced || replacesArguments(words)
-			found.HasMore = found.HasMore || len(words) > 0 && words[0] == "shift"
+			found.HasMore = found.HasMore || isReplaced || len(words) > 0 && words[0] == "shift"
 		case *syntax.ParamExp:
 			if !isReplaced && found.add(node) && node.Pos().Offset() >= end {
 				blanked.WriteString(text[end:node.Pos().Offset()] + model.PlaceholderByte)

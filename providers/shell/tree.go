@@ -106,11 +106,3 @@ func isList(node syntax.Node) bool {
 	}
 	return false
 }
-
-// expands reports whether node contains an expansion of one of these parameters.
-func expands(node syntax.Node, names ...string) bool {
-	return contains(node, func(node syntax.Node) bool {
-		expansion, ok := node.(*syntax.ParamExp)
-		return ok && expansion.Param != nil && slices.Contains(names, expansion.Param.Value)
-	})
-}

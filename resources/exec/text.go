@@ -34,3 +34,9 @@ func (c *command) show(text *commandText) string {
 	}
 	return strings.TrimSuffix(shown, "\n")
 }
+
+// hasOnlyValueEscapes reports whether the command has values, and no backslash outside them. A raw value counts as written.
+func (t *commandText) hasOnlyValueEscapes() bool {
+	isRawEscape := func(h model.Placeholder) bool { return h.Raw && strings.Contains(h.Text, `\`) }
+	return len(t.placeholders) > 0 && !strings.Contains(t.line, `\`) && !slices.ContainsFunc(t.placeholders, isRawEscape)
+}
