@@ -24,13 +24,15 @@ func (r *run) noteUnrequestedWriters() {
 		if !reader.OnRequest || !selected[reader.ID()] {
 			continue
 		}
+		var noted []*model.Resource // one call stands for its task, because a reader must not require several that write one file
 		for _, e := range reader.Upstream {
 			writer := &whole.Resources[e.On]
-			if e.By != model.ByInputs || !writer.OnRequest || selected[writer.ID()] {
+			if e.By != model.ByInputs || !writer.OnRequest || selected[writer.ID()] || slices.ContainsFunc(noted, writer.IsCallOfSameTask) {
 				continue
 			}
 			if !slices.ContainsFunc(writer.Tags, isSkipped) && !readsSelectedCall(whole, reader, writer, selected) && readsOutputs(reader, writer) {
 				r.noteUnrequestedWriter(reader, writer)
+				noted = append(noted, writer)
 			}
 		}
 	}
@@ -39,7 +41,9 @@ func (r *run) noteUnrequestedWriters() {
 func (r *run) noteUnrequestedWriter(reader, writer *model.Resource) {
 	id := writer.ID()
 	advice := "add require: " + id + " to run both"
-	if !writer.IsDerivedTask() { // no pattern matches a call with values
+	if writer.IsDerivedTask() { // no pattern matches a call with values
+		advice = "call " + writer.Signature().String() + " before it, or add that call to its require"
+	} else {
 		advice += ", or require: " + id + "* to use the files as they are"
 	}
 	note := r.newInputsNote(reader, "it reads outputs of "+id+", which is not requested, so they may be old", advice)

@@ -101,10 +101,12 @@ func ListOwed(m *model.Memory, manifest *model.Manifest, whole bool) ([]OwedRefr
 		debts = append(debts, debt)
 	}
 	var marks []Unfinished
+	tasks := manifest.IndexTasks()
 	for _, fact := range m.Records() {
 		if fact.Kind == model.RecordUnfinished {
 			id := names[fact.ID]
-			marks = append(marks, Unfinished{ID: fact.ID, Run: fact.Run, Orphan: whole && id == "", Replaced: replaced[id]})
+			isGone := whole && id == "" && tasks.Find(fact.ID) == nil
+			marks = append(marks, Unfinished{ID: fact.ID, Run: fact.Run, Orphan: isGone, Replaced: replaced[id]})
 		}
 	}
 	return debts, marks

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/fileset"
 )
 
 // A task runs the task that generates its `inputs`, with the defaults of its parameters. If the call runs that generator with
@@ -44,13 +45,19 @@ func listOverridden(whole *index, m *model.Manifest, hasRun func(id string) bool
 	return ids
 }
 
-// readsOtherCall reports whether reader reads the outputs of a call with values of generator's task for which isCalled holds.
+// readsOtherCall reports whether reader reads the outputs of a call with values of generator's task for which isCalled holds,
+// and which writes the same files as generator.
 func (x *index) readsOtherCall(reader, generator *model.Resource, isCalled func(id string) bool) bool {
 	declared := x.find(reader.ID())
 	return declared != nil && slices.ContainsFunc(declared.Upstream, func(e model.Edge) bool {
 		other := &x.whole.Resources[e.On]
-		return other.IsDerivedTask() && other.IsCallOfSameTask(generator) && isCalled(other.ID())
+		return other.IsDerivedTask() && other.IsCallOfSameTask(generator) && isCalled(other.ID()) && sharesOutputs(other, generator)
 	})
+}
+
+func sharesOutputs(a, b *model.Resource) bool {
+	overlaps := func(p fileset.Pattern) bool { return b.Generates().MayOverlap(&fileset.Input{Pattern: p}) }
+	return a.Generates() != nil && slices.ContainsFunc(a.Generates().Include, overlaps)
 }
 
 // skipOverridden adds a result to done for each result of listOverridden that the current selection does not name.

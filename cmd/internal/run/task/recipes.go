@@ -21,10 +21,12 @@ func markListedEarlier(m *model.Manifest, mayBeLate func(*model.Resource) bool) 
 			isEarly[n] = r.Off == nil && !mayBeLate(r)
 			continue
 		}
+		isHoisted := false // the item has run in an earlier selection; see required_lists.go
 		for _, e := range slices.Backward(r.Upstream) {
 			if e.By == model.ByRequire {
+				isHoisted = isHoisted || hasSteps(&m.Resources[e.On])
 				isMarked[e.On] = isMarked[e.On] || isEarly[n] && r.IsTask()
-				isEarly[n] = isEarly[n] || isEarly[e.On]
+				isEarly[n] = isEarly[n] || isEarly[e.On] && !isHoisted
 			}
 		}
 	}

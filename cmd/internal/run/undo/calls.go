@@ -26,10 +26,57 @@ func (h *Hold) followCalls(tasks model.Tasks) {
 			continue
 		}
 		if now := task.Signature().UpdateID(id); now != id {
-			h.Changes[now], h.Undone[now] = h.Changes[id], h.Undone[id]
-			delete(h.Changes, id)
+			h.rename(id, now)
 		}
 	}
+}
+
+// hashUsedDefaults returns fingerprint.Parameters of r.
+func (c *Checkout) hashUsedDefaults(r *model.Resource) map[string]string {
+	if r.Signature() == nil {
+		return nil
+	}
+	hashes := map[string]string{}
+	for _, p := range r.Signature().Parameters {
+		if _, isGiven := r.Origin.Call.Values[p.Name]; p.HasLiteral && !isGiven {
+			hashes[p.Name] = c.digester.hash(p.Name + "=" + p.Default)
+		}
+	}
+	return hashes
+}
+
+// FollowDefaults moves the hold of a call whose default has changed since to the call that names the earlier default.
+func (h *Hold) FollowDefaults(c *Checkout) {
+	for _, id := range h.ListChanged() {
+		if !h.Release.has(id) || h.Release.Resources[id].Parameters == nil {
+			continue
+		}
+		for n := range c.whole.Resources {
+			r := &c.whole.Resources[n]
+			if !h.HasChange(r.ID()) && r.IsDerivedTask() && c.findEarlierID(r, h.Release.Resources[id].Parameters) == id {
+				h.rename(id, r.ID())
+				break
+			}
+		}
+	}
+}
+
+// findEarlierID returns the id that the call r had while its task had these defaults; see fingerprint.Parameters.
+func (c *Checkout) findEarlierID(r *model.Resource, defaults map[string]string) string {
+	earlier := *r.Signature()
+	earlier.Parameters = slices.Clone(earlier.Parameters)
+	for i, p := range earlier.Parameters {
+		if value, isGiven := r.Origin.Call.Values[p.Name]; isGiven && defaults[p.Name] == c.digester.hash(p.Name+"="+value) {
+			earlier.Parameters[i].Default, earlier.Parameters[i].HasLiteral = value, true
+		}
+	}
+	return earlier.UpdateID(r.ID())
+}
+
+// rename moves a held change to another id.
+func (h *Hold) rename(from, to string) {
+	h.Changes[to], h.Undone[to] = h.Changes[from], h.Undone[from]
+	delete(h.Changes, from)
 }
 
 // NoteSuccess records that the call r has succeeded, if another call of its task is held.
