@@ -2,12 +2,9 @@ package shell
 
 import (
 	"slices"
-	"strconv"
 	"strings"
 
 	"mvdan.cc/sh/v3/syntax"
-
-	"github.com/settle-cm/settle/model"
 )
 
 // analysis has the pipes of a text, the insertions that a Rule needs, and the first conflict with that Rule. A statement is
@@ -15,11 +12,14 @@ import (
 type analysis struct {
 	text      string
 	rule      Rule
-	functions map[string]function
+	functions map[string]*function
 	own       settings // at the current statement
 
-	// These say whether the text contains $?, crontab and <<. If not, no statement has to be searched for them.
-	namesStatus, namesCrontab, hasHereDocument bool
+	// These say whether the text contains $?, PIPESTATUS, crontab and <<. If not, no statement has to be searched for them.
+	namesStatus, namesPipeStatus, namesCrontab, hasHereDocument bool
+
+	trapsErrors bool // a `trap … ERR` precedes the current statement
+	isInside    bool // the analysis covers only a statement in which bash ignores -e; see findIgnored
 
 	pipes        []*pipe
 	corrections  []insertion // see correctErrexit
@@ -55,46 +55,11 @@ func analyze(text string, file *syntax.File, rule Rule) *analysis {
 	a.setsPipefail = a.own.pipefail != unset
 	if file != nil {
 		a.namesStatus, a.namesCrontab = containsAny(text, "$?", "${?"), strings.Contains(text, "crontab")
-		a.hasHereDocument = strings.Contains(text, "<<")
+		a.hasHereDocument, a.namesPipeStatus = strings.Contains(text, "<<"), strings.Contains(text, pipeStatus)
 		a.noteFunctions(file)
 		a.visitList(file.Stmts, passed, scope{})
 	}
 	return a
-}
-
-// function describes a function that the text declares.
-type function struct {
-	readsStatus  bool // its first command reads $?
-	callsCrontab bool
-	endsInExit   bool
-	hasLines     bool // see analysis.hasLines
-}
-
-func (a *analysis) noteFunctions(file *syntax.File) {
-	a.functions = map[string]function{}
-	for node := range syntax.Preorder(file) {
-		if f, ok := node.(*syntax.FuncDecl); ok && f.Name != nil {
-			a.functions[f.Name.Value] = function{a.readsStatus(f.Body), a.callsCrontab(f.Body), endsIn(f.Body, "exit"), a.hasLines(f.Body)}
-		}
-	}
-}
-
-// hasLines reports whether node runs several commands that -e stops between, itself or in a function of the text.
-func (a *analysis) hasLines(node syntax.Node) (isFound bool) {
-	syntax.Walk(node, func(node syntax.Node) bool {
-		if _, isSubstitution := node.(*syntax.CmdSubst); isSubstitution {
-			return false
-		}
-		isFound = isFound || isList(node) || a.findFunction(node).hasLines
-		return !isFound
-	})
-	return isFound
-}
-
-// findFunction returns the function that node calls, or the zero value.
-func (a *analysis) findFunction(node syntax.Node) function {
-	program, _ := splitCall(node)
-	return a.functions[program]
 }
 
 // visitList visits statements that run one after the other. last is the fate of the whole list.
@@ -105,7 +70,7 @@ func (a *analysis) visitList(list []*syntax.Stmt, last fate, in scope) {
 			a.visit(s, last, in)
 		case a.failsText(list[i+1]):
 			a.visit(s, passed, in)
-		case a.readsStatus(list[i+1]):
+		case a.readsStatus(list[i+1]) || a.readsPipeStatus(list[i+1]):
 			a.visit(s, read, in)
 		default:
 			a.visit(s, lost, in)
@@ -132,7 +97,7 @@ func (a *analysis) visit(s *syntax.Stmt, status fate, in scope) {
 	}
 	in.ignoresErrexit = in.ignoresErrexit || status == tested || status == asked
 	for _, redirect := range s.Redirs {
-		a.visitWords(redirect, s, in)
+		a.visitWords(redirect, in)
 	}
 	if !a.visitCompound(s, status, in) {
 		a.visitUnit(s, status, in)
@@ -156,10 +121,10 @@ func (a *analysis) visitCompound(s *syntax.Stmt, status fate, in scope) bool {
 		a.visitCondition(cmd.Cond, in)
 		a.visitApart(cmd.Do, lost, in)
 	case *syntax.ForClause:
-		a.visitWords(cmd.Loop, s, in)
+		a.visitWords(cmd.Loop, in)
 		a.visitApart(cmd.Do, lost, in)
 	case *syntax.CaseClause:
-		a.visitWords(cmd.Word, s, in)
+		a.visitWords(cmd.Word, in)
 		for _, item := range cmd.Items {
 			a.visitApart(item.Stmts, status, in)
 		}
@@ -184,8 +149,8 @@ func (a *analysis) visitCondition(list []*syntax.Stmt, in scope) {
 
 // visitUnit visits a simple command, a pipe or a subshell. A failure of these statements is what triggers -e.
 func (a *analysis) visitUnit(s *syntax.Stmt, status fate, in scope) {
-	if status == read && a.rule.usesErrexit() && a.hasLines(s) {
-		status = passed // to let the text go on, bash would have to ignore -e in all of these lines
+	if status == read && a.goesOnForReader() {
+		a.checkRead(s, in)
 	}
 	if a.rule.Stops && a.own.errexit != off {
 		a.correctErrexit(s, status, in)
@@ -193,7 +158,7 @@ func (a *analysis) visitUnit(s *syntax.Stmt, status fate, in scope) {
 	in.ignoresErrexit = in.ignoresErrexit || status == read && a.own.errexit == unset
 	switch cmd := s.Cmd.(type) {
 	case *syntax.BinaryCmd:
-		a.visitPipe(s, status == asked, in)
+		a.visitPipe(s, status, in)
 	case *syntax.Subshell:
 		in.inSubshell = true
 		if status != asked {
@@ -201,9 +166,15 @@ func (a *analysis) visitUnit(s *syntax.Stmt, status fate, in scope) {
 		}
 		a.visitApart(cmd.Stmts, status, in)
 	default:
-		a.visitWords(cmd, s, in)
-		a.visitCall(cmd)
+		a.visitWords(cmd, in)
+		a.visitCall(cmd, in)
 	}
+}
+
+// goesOnForReader reports whether settle turns -e off for a statement whose status the next command reads. That would also turn
+// off a trap for ERR.
+func (a *analysis) goesOnForReader() bool {
+	return a.own.errexit == unset && a.rule.usesErrexit() && !a.trapsErrors && !a.isInside
 }
 
 // correctErrexit adds an insertion where -e alone would do the wrong thing. The text goes on after a failure that it reads
@@ -211,8 +182,11 @@ func (a *analysis) visitUnit(s *syntax.Stmt, status fate, in scope) {
 func (a *analysis) correctErrexit(s *syntax.Stmt, status fate, in scope) {
 	var words string
 	switch {
-	case status == read && a.own.errexit == unset && a.rule.usesErrexit():
+	case status == read && a.goesOnForReader():
 		words = " && :" // keeps the status
+		if a.namesPipeStatus {
+			words += strings.Repeat(" | :", len(listMembers(s))-1) // keeps the length of PIPESTATUS
+		}
 	case status != lost || in.inCrontabPipe || !calls(s.Cmd, "cd", "pushd"):
 		return
 	case in.inFunction && !in.inSubshell:
@@ -225,18 +199,22 @@ func (a *analysis) correctErrexit(s *syntax.Stmt, status fate, in scope) {
 	a.corrections = append(a.corrections, insertion{findEnd(s), words})
 }
 
-func (a *analysis) visitCall(cmd syntax.Command) {
+func (a *analysis) visitCall(cmd syntax.Command, in scope) {
 	switch program, args := splitCall(cmd); program {
 	case "set":
 		a.own.add(args)
 		a.setsPipefail = a.setsPipefail || a.own.pipefail != unset
 	case "wait":
 		a.awaitsJob = a.awaitsJob || len(args) > 0
+	case "trap":
+		a.trapsErrors = a.trapsErrors || slices.Contains(args, "ERR")
+	default:
+		a.checkPassedFunctions(cmd, in)
 	}
 }
 
-// visitWords visits the substitutions and the uses of PIPESTATUS in node, which is a part of statement s.
-func (a *analysis) visitWords(node syntax.Node, s *syntax.Stmt, in scope) {
+// visitWords visits the substitutions in node.
+func (a *analysis) visitWords(node syntax.Node, in scope) {
 	in.ignoresErrexit, in.inSubshell = true, true
 	syntax.Walk(node, func(node syntax.Node) bool {
 		var list []*syntax.Stmt
@@ -245,11 +223,6 @@ func (a *analysis) visitWords(node syntax.Node, s *syntax.Stmt, in scope) {
 			list = node.Stmts
 		case *syntax.ProcSubst:
 			list = node.Stmts
-		case *syntax.ParamExp:
-			if node.Param != nil && node.Param.Value == "PIPESTATUS" {
-				a.leavePipeBefore(s)
-			}
-			return true
 		default:
 			return true
 		}
@@ -260,62 +233,4 @@ func (a *analysis) visitWords(node syntax.Node, s *syntax.Stmt, in scope) {
 		a.visitApart(list, passed, inner)
 		return false
 	})
-}
-
-// readsStatus reports whether s begins with a command that uses the status of the statement before s.
-func (a *analysis) readsStatus(s *syntax.Stmt) bool {
-	if !a.namesStatus {
-		return false
-	}
-	first := findFirst(s)
-	isFound := false
-	syntax.Walk(first, func(node syntax.Node) bool {
-		switch node := node.(type) {
-		case *syntax.CmdSubst: // its later commands read the status of its earlier ones
-			isFound = isFound || len(node.Stmts) > 0 && a.readsStatus(node.Stmts[0])
-			return false
-		case *syntax.ParamExp:
-			isFound = isFound || node.Param != nil && node.Param.Value == "?"
-		}
-		isFound = isFound || a.findFunction(node).readsStatus
-		return !isFound
-	})
-	return isFound
-}
-
-// findFirst returns the part of a statement that the shell expands first.
-func findFirst(s *syntax.Stmt) syntax.Node {
-	var list []*syntax.Stmt
-	switch cmd := s.Cmd.(type) {
-	case nil, *syntax.FuncDecl, *syntax.ForClause, *syntax.WhileClause:
-	case *syntax.Block:
-		list = cmd.Stmts
-	case *syntax.Subshell:
-		list = cmd.Stmts
-	case *syntax.IfClause:
-		list = cmd.Cond
-	case *syntax.BinaryCmd:
-		return findFirst(cmd.X)
-	case *syntax.CaseClause:
-		return cmd.Word
-	default:
-		return s // with its here-documents
-	}
-	if len(list) == 0 {
-		return &syntax.Lit{}
-	}
-	return findFirst(list[0])
-}
-
-var passesStatus = model.Pattern(`^\w+ +"?\$\?"?$`)
-
-// failsText reports whether s is an `exit` or `return` that passes a failure on, or reports a failure itself.
-func (a *analysis) failsText(s *syntax.Stmt) bool {
-	program, args := splitCall(s.Cmd)
-	if program != "exit" && program != "return" {
-		return false
-	}
-	code, err := strconv.Atoi(strings.Join(args, ""))
-	source := a.text[s.Cmd.Pos().Offset():s.Cmd.End().Offset()]
-	return len(args) == 0 || passesStatus().MatchString(source) || err == nil && code != 0 && !slices.Contains(a.rule.Returns, code)
 }

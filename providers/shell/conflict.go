@@ -17,6 +17,7 @@ const (
 	PrecedesAnd     Cause = iota + 1 // a && b before another command: the shell ignores a failure of a
 	IsNegated                        // ! a before another command: the shell ignores the result
 	AcceptsCodes                     // the statement can fail, and Rule.Returns rules out -e
+	IsInsideRead                     // the statement can fail inside a function or subshell whose $? the text reads
 	AssignsReserved                  // bash rejects or ignores an assignment to the variable
 )
 
@@ -33,7 +34,7 @@ type Conflict struct {
 func FindConflict(text string, rule Rule) *Conflict {
 	// The loader calls this function for each command, so most texts are not parsed.
 	hasSeveral := rule.Stops && strings.ContainsAny(strings.TrimSpace(text), ";\n")
-	mayHideFailure := hasSeveral && (!rule.usesErrexit() || containsAny(text, "&&", "!"))
+	mayHideFailure := hasSeveral && (!rule.usesErrexit() || containsAny(text, "&&", "!", "$?", "${?", pipeStatus))
 	if !mayHideFailure && !containsAny(text, reserved...) {
 		return nil
 	}
@@ -71,8 +72,12 @@ func (a *analysis) judgeLost(s *syntax.Stmt) Cause {
 	default: // its parts are judged
 		return 0
 	}
-	hasErrexit := a.rule.usesErrexit() || a.own.errexit == on
-	if hasErrexit || !mayFail(s) || a.findFunction(s.Cmd).endsInExit {
+	switch {
+	case !mayFail(s) || a.findFunction(s.Cmd).endsInExit:
+		return 0
+	case a.isInside && !changesDirectory(s): // correctErrexit stops after a cd
+		return IsInsideRead
+	case a.rule.usesErrexit() || a.own.errexit == on:
 		return 0
 	}
 	return AcceptsCodes

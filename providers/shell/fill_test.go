@@ -207,8 +207,9 @@ func TestFillRaw(t *testing.T) {
 	if want := `echo "a \$x b"`; err != nil || got != want {
 		t.Errorf("a value in raw quotes = %s, %v; want %s", got, err, want)
 	}
-	if got, err := fill(nil, marked("rm % last"), []model.Placeholder{raw("a\n#b#\nc")}); err != nil || got != `rm a \#b# c last` {
-		t.Errorf("raw lines with a # = %s, %v", got, err)
+	got, err = fill(nil, marked("rm % last"), []model.Placeholder{raw("a # data\n#b\n'c #d' e#\n")})
+	if want := "rm a 'c #d' e# last"; err != nil || strings.Join(strings.Fields(got), " ") != want {
+		t.Errorf("raw lines with comments = %s, %v; want %s", got, err, want)
 	}
 	// nothing is to be quoted: nothing has to be understood
 	if got, err := fill([]string{"fish", "-c"}, marked("echo (% '"), []model.Placeholder{raw("ls")}); err != nil || got != "echo (ls '" {

@@ -102,22 +102,36 @@ var (
 )
 
 // listEchoOptions returns a -e for each echo that spells out an escape such as \n. Another echo prints a backslash in a variable
-// as it is.
-func listEchoOptions(text string, file *syntax.File) (options []insertion) {
+// as it is. written is Rule.Written.
+func listEchoOptions(text string, file *syntax.File, written string) (options []insertion) {
 	if file == nil || !strings.Contains(text, `\`) {
 		return nil
 	}
+	echoes := listEchoes(file)
+	asWritten := echoes
+	if written != "" {
+		asWritten = listEchoes(parseText(written))
+	}
 	hasEscape := func(word *syntax.Word) bool { return slices.ContainsFunc(word.Parts, spellsEscape) }
-	for node := range syntax.Preorder(file) {
-		call, ok := node.(*syntax.CallExpr)
-		if !ok || len(call.Args) < 2 || call.Args[0].Lit() != "echo" {
-			continue
-		}
+	for i, call := range asWritten[:min(len(asWritten), len(echoes))] {
 		if !echoChoice().MatchString(call.Args[1].Lit()) && slices.ContainsFunc(call.Args, hasEscape) {
-			options = append(options, insertion{call.Args[0].End().Offset(), " -e"})
+			options = append(options, insertion{echoes[i].Args[0].End().Offset(), " -e"})
 		}
 	}
 	return options
+}
+
+// listEchoes returns the calls of echo that have arguments. file may be nil.
+func listEchoes(file *syntax.File) (echoes []*syntax.CallExpr) {
+	if file == nil {
+		return nil
+	}
+	for node := range syntax.Preorder(file) {
+		if call, ok := node.(*syntax.CallExpr); ok && len(call.Args) > 1 && call.Args[0].Lit() == "echo" {
+			echoes = append(echoes, call)
+		}
+	}
+	return echoes
 }
 
 func spellsEscape(part syntax.WordPart) bool {

@@ -15,7 +15,8 @@ type Rule struct {
 	Stops       bool  // the text stops at its first untested failure
 	Returns     []int // the exit codes that mean success; nil means 0
 
-	HasOnlyValueEscapes bool // each backslash comes from an inserted value, so echo has to print it as it is
+	// Written is the text without the backslashes of its inserted values, which echo prints as they are. It is "" if they have none.
+	Written string
 }
 
 // usesErrexit reports whether the shell gets -e. If a code other than 0 means success, a text that stopped halfway could succeed.
@@ -74,8 +75,8 @@ func (s System) Prepare(text string, rule Rule) (Launch, error) {
 		return Launch{}, err
 	}
 	insertions, usesPipefail := found.listInsertions(isBash)
-	if shebang == nil && isBash && s.ReadsEscapes && !rule.HasOnlyValueEscapes {
-		insertions = append(insertions, listEchoOptions(text, file)...)
+	if shebang == nil && isBash && s.ReadsEscapes {
+		insertions = append(insertions, listEchoOptions(text, file, rule.Written)...)
 	}
 	script, isPlaced := insert(text, file, insertions)
 	words = append(words, listOptions(text, rule, usesPipefail || !isPlaced && found.checksPipes())...)

@@ -21,7 +21,7 @@ var grammar = map[string][]string{
 	"end":    {"echo end", "exit 3", "<pipe>", "<condition>", "<pipe> &\nwait $!"},
 	"statement": {
 		"<pipe>", "<pipe> >>a", "<pipe> && <pipe>", "<condition> || <pipe>", "{ <pipe>; echo $?; }", "v=<value>; echo \"$v\"",
-		"{ <condition>; echo $?; }", "{ <pipe>\necho ${PIPESTATUS[0]#141}; }", "(cd sub; <statement>)", "{ <here>\n}", "time <pipe>",
+		"{ <condition>; echo $?; }", "(cd sub; <statement>)", "{ <here>\n}", "time <pipe>",
 		"if <condition>; then <statement>; else <statement>; fi", "for n in 1 <value>; do <statement>; done", "{ <pipe> & wait; }",
 		"while <condition>\ndo <statement>; break; done", "case <value> in a)<pipe>;; *) <statement>;; esac", ">>b <short> | <filter>",
 		"{ f() { <pipe>; cd .; <pipe>; }; f; }", "{ g() {\n<here>\n}; export -f g; bash -c g; }", "{ set -u; <statement>; }",

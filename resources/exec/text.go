@@ -35,8 +35,19 @@ func (c *command) show(text *commandText) string {
 	return strings.TrimSuffix(shown, "\n")
 }
 
-// hasOnlyValueEscapes reports whether the command has values, and no backslash outside them. A raw value counts as written.
-func (t *commandText) hasOnlyValueEscapes() bool {
-	isRawEscape := func(h model.Placeholder) bool { return h.Raw && strings.Contains(h.Text, `\`) }
-	return len(t.placeholders) > 0 && !strings.Contains(t.line, `\`) && !slices.ContainsFunc(t.placeholders, isRawEscape)
+// blankValueEscapes returns shell.Rule.Written for a text. It is "" unless the text is the resource's own command. A raw value
+// counts as written.
+func (c *command) blankValueEscapes(text string) string {
+	hasEscape := func(h model.Placeholder) bool { return !h.Raw && strings.Contains(h.Text, `\`) }
+	if c.text.filled != strings.TrimSuffix(text, "\n") || !slices.ContainsFunc(c.text.placeholders, hasEscape) {
+		return ""
+	}
+	blanked := slices.Clone(c.text.placeholders)
+	for i, h := range blanked {
+		if hasEscape(h) {
+			blanked[i].Text = strings.ReplaceAll(h.Text, `\`, "/")
+		}
+	}
+	_, written, _ := c.fill(c.text.shell, c.text.line, blanked) // it has succeeded with the real values
+	return written
 }

@@ -86,6 +86,8 @@ func (h *hoister) visit(r *model.Resource, isMember bool) {
 		d := dependency{from: r, on: &h.index.whole.Resources[e.On], isMember: isMember && r.IsGroup()}
 		switch {
 		case e.By != model.ByRequire:
+		case hasSteps(d.on) && h.ids[d.on.ID()]: // it runs once, so nothing has to precede it here
+			h.hoist(d)
 		case hasSteps(d.on):
 			for _, earlier := range append(h.waiting, d) {
 				h.hoist(earlier)
