@@ -69,11 +69,13 @@ func (a *analysis) findIgnored(s *syntax.Stmt) *Conflict {
 	}
 	inside.visit(s, passed, scope{})
 	found := inside.conflict
-	for node := range syntax.Preorder(s) {
+	syntax.Walk(s, func(node syntax.Node) bool {
 		if program, _ := splitCall(node); found == nil {
 			found = a.findIgnoredIn(a.functions[program])
 		}
-	}
+		_, isSubstitution := node.(*syntax.CmdSubst) // bash ignores -e there in any case
+		return found == nil && !isSubstitution
+	})
 	return found
 }
 
