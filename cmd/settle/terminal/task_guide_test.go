@@ -13,8 +13,8 @@ import (
 	"github.com/settle-cm/settle/testdata/tier"
 )
 
-// TestPromptAndServerOfTheTaskGuide types the commands of tasks.md that need a terminal.
-func TestPromptAndServerOfTheTaskGuide(t *testing.T) {
+// TestServerOfTheTaskGuide types the commands of tasks.md that need a terminal.
+func TestServerOfTheTaskGuide(t *testing.T) {
 	tier.RequireLong(t, "it waits for Python to start a server")
 	for _, program := range []string{"python3", "curl"} {
 		if _, err := exec.LookPath(program); err != nil {
@@ -30,12 +30,10 @@ func TestPromptAndServerOfTheTaskGuide(t *testing.T) {
 	d := startDesk(t, "", "settle.yaml", manifest)
 
 	d.runs("mkdir pages && echo Hello >pages/home.txt && settle task release && ls *.tar")
-	d.sees("\nVersion?")
-	d.types("1.0")
 	d.sees("site-1.0.tar", "exit=0")
 
 	port := loopback.Port(t)
-	d.runs(fmt.Sprintf("settle task serve --var port=%d", port))
+	d.runs(fmt.Sprintf("settle task serve port=%d", port))
 	d.sees("Serving HTTP")
 	second := &desk{terminals: startTerminal(t, 200, d.dir), dir: d.dir}
 	fetch := fmt.Sprintf("curl -sS 127.0.0.1:%d >>got", port)
