@@ -41,5 +41,5 @@ func TestServerOfTheTaskGuide(t *testing.T) {
 	second.sees("exit=0")
 	second.has("got", "Hello\nChanged\n")
 	d.presses("C-c")
-	d.sees("exec#serve: interrupted", "exit=130")
+	d.sees(fmt.Sprintf("exec#serve port=%d: interrupted", port), "exit=130")
 }
