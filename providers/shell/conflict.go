@@ -86,7 +86,7 @@ func (a *analysis) judgeLost(s *syntax.Stmt) Cause {
 // judgeList accepts an && list that ends in a jump, such as `curl … && break`, because the lines after it handle the failure.
 func (a *analysis) judgeList(list *syntax.BinaryCmd) Cause {
 	jumps := endsIn(list.Y, "break", "continue", "exit", "return") || a.findFunction(list.Y.Cmd).endsInExit
-	if jumps || !hidesFailure(list) {
+	if jumps || !hidesFailure(list) || a.own.allowsUncheckedList(list) {
 		return 0
 	}
 	return PrecedesAnd
