@@ -1,5 +1,7 @@
 package model
 
+import "slices"
+
 // Ask is the input to a resource's Check: everything that comes from the run, and not from the manifest. The zero value
 // is an apply without state, in which nothing has changed yet.
 type Ask struct {
@@ -63,7 +65,14 @@ type PendingRefresh struct {
 	By      []string      // ids of the publishers that changed in this run, in the order of Resource.Upstream
 	Assumed int           // how many of By have Result.IsAssumed
 	Owed    []OwedRefresh // refreshes that earlier runs have left pending
+	Waived  []WaivedGuard // for an opener: the guards that must not keep it from opening for a step's owed refresh
 }
+
+// WaivedGuard identifies a command under `onlyif` or `unless`, or the property `creates`, whose Command is "".
+type WaivedGuard struct{ Property, Command string }
+
+// Waives reports whether Check has to decide without the guard.
+func (ask *Ask) Waives(g WaivedGuard) bool { return slices.Contains(ask.Refresh.Waived, g) }
 
 // Certainty is a yes or no that a plan may be unable to decide.
 type Certainty int

@@ -54,6 +54,7 @@ type stampedPaths map[string]string
 func (p stampedPaths) List() []string               { return slices.Sorted(maps.Keys(p)) }
 func (p stampedPaths) IsMissing(path string) bool   { return p[path] == "missing" }
 func (stampedPaths) Sum(path string, _ bool) string { return path }
+func (stampedPaths) StampDirectory(string) string   { return "" }
 func (p stampedPaths) Stamp(path string) string     { return p[path] }
 
 func TestRemainsCompare(t *testing.T) {

@@ -33,6 +33,9 @@ func (f *replayState) toMemory() Memory {
 	if len(f.guardedFailures) > 0 {
 		m.GuardedFailures = f.guardedFailures
 	}
+	if len(f.owedValues) > 0 {
+		m.OwedValues = f.owedValues
+	}
 	if len(f.lostOutputs) > 0 {
 		m.LostOutputs = f.lostOutputs
 	}

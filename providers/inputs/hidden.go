@@ -119,7 +119,7 @@ func (w *walker) newHiddenScan(view int) *hiddenScan {
 	return &hiddenScan{query: w.Query, view: view, entries: w.hidden}
 }
 
-// findHidden implements Found.FindHidden. The result has Sum, Compared, Changes, More, Reread and Remember.
+// findHidden implements Found.FindHidden. The result has Sum, Compared, Changes, More, Reread, Remember and SumExcept.
 func (m *Memory) findHidden(ctx context.Context, q Query, s *scan) (Found, error) {
 	q.ID += hiddenSuffix
 	stored, h := m.recallList(&q), s.hidden
@@ -132,6 +132,7 @@ func (m *Memory) findHidden(ctx context.Context, q Query, s *scan) (Found, error
 	}
 	h.once.Do(func() { h.err = h.read(ctx, m.listHiddenFiles(ctx, h, s.files), last().files) })
 	found := Found{Sum: h.sum, Compared: h.sum, Remember: func() { m.rememberList(&q, h.encoded) }}
+	found.SumExcept = h.sumExcept(&q)
 	if h.encoded != stored {
 		found.Compared, found.Reread = last().sum, true
 		found.Changes, found.More = compare(last().files, h.files, "is gone")

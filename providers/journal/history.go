@@ -239,12 +239,6 @@ func (p *Snapshot) ReadReport(run *model.RunRecord) (*model.Report, error) {
 	return p.store.report(run.Run)
 }
 
-// FindReport returns the report of a run, or nil if the history has no readable one.
-func (s Store) FindReport(run string) *model.Report {
-	report, _ := s.report(run) // nil if it is damaged
-	return report
-}
-
 // ReadLastReport returns the newest readable report of a run that was not rolled back, or nil.
 func (s Store) ReadLastReport() *model.Report {
 	files, _ := os.ReadDir(s.Locate(runsDir)) // sorted by name, and a run's id begins with its time

@@ -13,17 +13,12 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/git"
 )
 
-// file is a file or submodule of a checkout, with git's object ids for its content. An id is "" if the file does not exist
-// in that form.
+// file is a file or submodule of a checkout.
 type file struct {
 	name         string // relative to the top of the checkout
 	isSubmodule  bool
-	isExecutable bool // in the work tree
-	isClone      bool // an untracked directory with a repository of its own
-
-	committed          string // in HEAD
-	tracked, untracked string // in the work tree; at most one is set
-	unrecorded         string // the commit of a submodule, if the index has another
+	isExecutable bool   // in the work tree
+	tracked      string // git's object id for its content in the work tree; "" if it is deleted
 }
 
 // describe returns the id of a tracked file's content, and its execute bit.
@@ -39,8 +34,8 @@ func (s fileSet) add(name string) *file {
 	return s[name]
 }
 
-// listFiles returns the files of the checkout at top that match one of the patterns and are not ignored, sorted by name.
-// It reads only modified and untracked files, because git has the ids of the others.
+// listFiles returns the tracked files of the checkout at top that match one of the patterns, sorted by name.
+// It reads only modified files, because git has the ids of the others.
 func listFiles(ctx context.Context, repository git.Repository, top string, patterns []inputPattern) ([]*file, error) {
 	all := fileSet{}
 	var err error
@@ -51,9 +46,7 @@ func listFiles(ctx context.Context, repository git.Repository, top string, patte
 	}
 	for _, line := range list("ls-tree", "-r", "-z", "HEAD") { // MODE TYPE ID<tab>NAME
 		about, name, _ := strings.Cut(line, "\t")
-		f := all.add(name)
-		f.committed = about[strings.LastIndexByte(about, ' ')+1:]
-		f.isSubmodule = strings.Contains(about, " commit ")
+		all.add(name).isSubmodule = strings.Contains(about, " commit ")
 	}
 	for _, line := range list("ls-files", "-z", "--stage") { // MODE ID STAGE<tab>NAME
 		about, name, _ := strings.Cut(line, "\t")
@@ -63,10 +56,8 @@ func listFiles(ctx context.Context, repository git.Repository, top string, patte
 		f.isExecutable = mode == "100755"
 	}
 	var edited []*file
-	for _, name := range list("ls-files", "-z", "--modified", "--others", "--exclude-standard") {
-		f := all.add(strings.TrimSuffix(name, "/"))
-		f.isClone = f.name != name
-		edited = append(edited, f)
+	for _, name := range list("ls-files", "-z", "--modified") {
+		edited = append(edited, all.add(name))
 	}
 	if err != nil {
 		return nil, err
@@ -110,27 +101,18 @@ func findFile(sorted []*file, name string) *file {
 // gitQuoting escapes a file name for use between double quotes in git's input.
 var gitQuoting = strings.NewReplacer(`\`, `\\`, `"`, `\"`, "\n", `\n`, "\r", `\r`)
 
-// hashEdited sets the ids of modified, deleted and untracked files from the work tree. git computes them, because it may
+// hashEdited sets the ids of modified and deleted files from the work tree. git computes them, because it may
 // convert a file first, as for line endings or LFS.
 func hashEdited(ctx context.Context, repository git.Repository, top string, edited []*file) error {
 	var names strings.Builder
 	var ids []*string
 	for _, f := range edited {
-		id := &f.tracked
-		if f.tracked == "" {
-			id = &f.untracked
-		}
 		switch info, err := os.Stat(filepath.Join(top, f.name)); {
 		case err != nil:
-			*id = ""
+			f.tracked = ""
 		case info.Mode().IsRegular():
 			names.WriteString(`"` + gitQuoting.Replace(f.name) + "\"\n")
-			ids, f.isExecutable = append(ids, id), info.Mode()&0o100 != 0
-		case f.isSubmodule:
-			head, _ := git.In(filepath.Join(top, f.name)).Run(ctx, "rev-parse", "--verify", "--quiet", "HEAD") // empty on error
-			if commit := strings.TrimSpace(string(head)); commit != f.tracked {
-				f.unrecorded = commit
-			}
+			ids, f.isExecutable = append(ids, &f.tracked), info.Mode()&0o100 != 0
 		}
 	}
 	if len(ids) == 0 {

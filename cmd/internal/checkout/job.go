@@ -1,6 +1,7 @@
 package checkout
 
 import (
+	"net/url"
 	"path/filepath"
 	"strings"
 
@@ -8,7 +9,7 @@ import (
 	"github.com/settle-cm/settle/providers/files"
 )
 
-// Job locates a manifest in a job of GitHub Actions or GitLab. The zero value means that there is no such job.
+// Job locates a manifest in a job of a CI service with a ci.Location. The zero value means that there is no such job.
 type Job struct {
 	Project string // the URL of the CI project, such as https://github.com/acme/site
 	File    string // the path of the manifest inside the checkout
@@ -22,6 +23,10 @@ func FindJob(getenv func(string) string, manifest string) Job {
 	server, project := strings.TrimSuffix(getenv(names.Server), "/"), getenv(names.Project)
 	if server == "" || project == "" {
 		return Job{}
+	}
+	if u, err := url.Parse(server); err == nil && u.User != nil { // the state must not get the token in a repository's URL
+		u.User = nil
+		server = u.String()
 	}
 	return locateManifest(server+"/"+project, getenv(names.Dir), manifest)
 }

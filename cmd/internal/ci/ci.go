@@ -20,7 +20,7 @@ type Service struct {
 	Location        Location
 }
 
-// Location has the names of the variables with the server's URL, the project's path, and the directory of the checkout.
+// Location has the names of the variables that identify the server, the project, and the directory of the checkout.
 type Location struct{ Server, Project, Dir string }
 
 // services has a row for each variable that identifies a service. An empty value matches every value that IsOn accepts.
@@ -35,14 +35,17 @@ var services = []struct {
 		IsJob: true, Format: "gitlab", Location: Location{"CI_SERVER_URL", "CI_PROJECT_PATH", "CI_PROJECT_DIR"},
 		SignalsChildrenFirst: true,
 	}},
+	{"BUILDKITE", "true", Service{
+		IsJob: true, Location: Location{"BUILDKITE_REPO", "BUILDKITE_PIPELINE_SLUG", "BUILDKITE_BUILD_CHECKOUT_PATH"},
+	}},
 	{"TF_BUILD", "", Service{IsJob: true, CommandPrefixes: []string{"##vso[", "##["}}}, // Azure Pipelines
 	{"TEAMCITY_VERSION", "", Service{IsJob: true, CommandPrefixes: []string{"##teamcity["}}},
 
 	// A job lacks JENKINS_URL if the server has no configured URL. Users also set these two outside jobs, for Jenkins' tools.
-	{"JENKINS_URL", "", Service{SignalsChildrenFirst: true}},
-	{"JENKINS_HOME", "", Service{SignalsChildrenFirst: true}},
+	{"JENKINS_URL", "", Service{SignalsChildrenFirst: true, Location: Location{"JENKINS_URL", "JOB_NAME", "WORKSPACE"}}},
+	{"JENKINS_HOME", "", Service{SignalsChildrenFirst: true, Location: Location{"JENKINS_HOME", "JOB_NAME", "WORKSPACE"}}},
 
-	{"CI", "", Service{IsJob: true}}, // Bitbucket, Buildkite, CircleCI, Jenkins, Woodpecker and most others
+	{"CI", "", Service{IsJob: true}}, // Bitbucket, CircleCI, Jenkins, Woodpecker and most others
 }
 
 // IsOn reports whether value turns on a variable such as CI. Scripts write CI=false or CI=0 to turn off a tool's CI mode.

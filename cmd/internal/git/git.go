@@ -112,7 +112,3 @@ func (f *Failure) Error() string {
 	paragraph, _, _ := strings.Cut(strings.TrimSpace(string(f.exit.Stderr)), "\n\n")
 	return cmp.Or(strings.NewReplacer("fatal: ", "", "\r", "", "\n", "; ").Replace(paragraph), f.exit.Error())
 }
-
-// IsUnsafe reports whether git has refused a repository because another user owns it. The message names the setting in every
-// language.
-func (f *Failure) IsUnsafe() bool { return strings.Contains(string(f.exit.Stderr), "safe.directory") }

@@ -7,8 +7,7 @@ import (
 )
 
 // addNotes adds the notes and warnings that follow the last pass to the report, in the order in which they are printed.
-// Most are in the files note_*.go. Two notes are added later: compareGathered after the verification, and
-// notePlanAsInput when a plan is saved.
+// Most are in the files note_*.go. compareGathered adds its note later, after the verification.
 func (r *run) addNotes(ctx context.Context) error {
 	r.scope.NoteFullDisk()
 	r.warnOfOrphanedRefreshes()

@@ -16,7 +16,7 @@ import (
 )
 
 // recovery implements `on_missing_state: refresh` for a state that is missing or outdated. An unrecorded apply may have
-// changed anything, so every subscriber is refreshed once, and every command with `inputs` runs again.
+// changed anything, so the resources of listRepeatable are refreshed once, and every command with `inputs` runs again.
 type recovery struct {
 	run     string
 	handled map[string]bool // see journal.Outdated
@@ -56,14 +56,38 @@ func (c *recovery) update(manifest *model.Manifest, memory *model.Memory) (recor
 			records = append(records, model.Record{Kind: model.RecordLastState, ID: id})
 		}
 	}
+	isRepeatable := listRepeatable(manifest)
 	for _, owed := range model.OweAll(manifest, c.run) {
-		if !c.handled[owed.ID] {
+		if isRepeatable[owed.ID] && !c.handled[owed.ID] {
 			c.handled[owed.ID] = true
 			records = append(records, owed)
 		}
 	}
 	memory.Owe(records)
 	return records
+}
+
+// listRepeatable returns the set of the resources that a recovery may refresh: closers, commands with `undo: again`,
+// subscribers of files, and all that are not commands, such as services. Any other command may load the first data.
+func listRepeatable(m *model.Manifest) map[string]bool {
+	ids := map[string]bool{}
+	subscribesToFile := func(e model.Edge) bool { return e.Refresh && writesFiles(&m.Resources[e.On]) }
+	for n := range m.Resources {
+		if r := &m.Resources[n]; r.Exec == nil || r.IsCloser() || r.RunsAgain() || slices.ContainsFunc(r.Upstream, subscribesToFile) {
+			ids[r.ID()] = true
+		}
+	}
+	return ids
+}
+
+// writesFiles reports whether r manages the content of a file. A directory without `source` does not, and neither does a
+// package: a command such as initdb subscribes to them.
+func writesFiles(r *model.Resource) bool {
+	if r.IsDirectory() {
+		return len(r.Spec.About().Files.Sources) > 0
+	}
+	isWritten := func(c model.Claim) bool { return c.Kind == model.ObjectPath && c.Relation != model.ClaimNeeds }
+	return r.Type == "file" || r.Exec == nil && slices.ContainsFunc(r.Objects.Claims, isWritten)
 }
 
 // listCommandsWithInputs returns the ids of the commands for which the state has a digest of their inputs.
@@ -80,7 +104,7 @@ func (r *run) handleMissingState(m *runState) *exit.Refusal {
 	l := r.l
 	if m.isJournalLost {
 		r.scope.WarnNow(state.DescribeLostJournal(l.Report.State.Dir),
-			"bring it back, or refresh every subscriber once with --on-missing-state refresh")
+			"bring it back, or repeat the reloads once with --on-missing-state refresh")
 	}
 	m.recovery = r.newRecovery(l, l.Report.State.Found, m.outdated)
 	switch {
@@ -119,7 +143,7 @@ func (r *run) checkOutdatedState(m *runState) *exit.Refusal {
 	case m.outdated.Handled != nil:
 		r.scope.Alert(health.OutdatedState, "an apply that reads all facts refreshes the remaining subscribers")
 	default:
-		r.scope.Alert(health.OutdatedState, "the apply refreshes every subscriber, and reruns every command with inputs")
+		r.scope.Alert(health.OutdatedState, "the apply repeats the reloads, the subscribers of files, and every command with inputs")
 	}
 	return nil
 }

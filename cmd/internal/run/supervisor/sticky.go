@@ -44,7 +44,7 @@ func (s *Supervisor) keepRetried(h *holdState) *undo.Hold {
 
 // hasAppliedFix reports whether the retry of h has succeeded.
 func (s *Supervisor) hasAppliedFix(ctx context.Context, h *holdState) bool {
-	if ctx.Err() != nil || s.isVerificationDeferred || s.run.Report().Undo != nil {
+	if ctx.Err() != nil || s.isVerificationDeferred || s.hasOutdatedHolds() {
 		return false
 	}
 	// A higher `again` ends the whole hold, so the run must have applied every held change and removal.

@@ -1,0 +1,38 @@
+package model
+
+import (
+	"maps"
+	"slices"
+)
+
+// maxOwedValues limits Memory.OwedValues of a subscriber, because a tag that has failed usually never returns.
+const maxOwedValues = 20
+
+// addOwedValues adds a refresh to Memory.OwedValues, unless it has no ValueSum, or its subscriber has that sum already.
+func (f *replayState) addOwedValues(refresh OwedRefresh) {
+	list := f.owedValues[refresh.ID]
+	if refresh.ValueSum != "" && !slices.ContainsFunc(list, func(o OwedRefresh) bool { return o.ValueSum == refresh.ValueSum }) {
+		f.owedValues[refresh.ID] = slices.Concat(list[max(0, len(list)+1-maxOwedValues):], []OwedRefresh{refresh})
+	}
+}
+
+// dropOwedValues removes the refreshes that a record has delivered from Memory.OwedValues.
+func (f *replayState) dropOwedValues(record *Record) {
+	if len(record.ValueSums) == 0 {
+		return
+	}
+	isDelivered := func(o OwedRefresh) bool { return slices.Contains(record.ValueSums, o.ValueSum) }
+	if f.owedValues[record.ID] = slices.DeleteFunc(slices.Clone(f.owedValues[record.ID]), isDelivered); len(f.owedValues[record.ID]) == 0 {
+		delete(f.owedValues, record.ID)
+	}
+}
+
+// recordOwedValues returns the records of m.OwedValues for a compacted journal.
+func (m *Memory) recordOwedValues() (records []Record) {
+	for _, id := range slices.Sorted(maps.Keys(m.OwedValues)) {
+		for _, owed := range m.OwedValues[id] {
+			records = append(records, Record{Kind: RecordLastState, ID: id, By: owed.By, Run: owed.Since, ValueSum: owed.ValueSum})
+		}
+	}
+	return records
+}
