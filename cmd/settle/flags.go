@@ -45,7 +45,7 @@ type runFlags struct {
 	StateDir       string `placeholder:"DIR" help:"The state directory. Default: SETTLE_STATE_DIR, else /var/lib/settle for root, else $$XDG_STATE_HOME/settle."`
 	NoState        bool   `help:"Keep no state and take no lock."`
 	LockTimeout    span   `placeholder:"TIME" help:"How long to wait for another apply of the same manifest. Default: no wait. plan never waits."`
-	OnMissingState string `enum:",ignore,refresh,fail" default:"" placeholder:"ACTION" help:"When there is no state of earlier runs: ignore, refresh (every subscriber once) or fail. Default: on_missing_state in the manifest, else ignore."`
+	OnMissingState string `enum:",ignore,refresh,fail" default:"" placeholder:"ACTION" help:"When there is no state of earlier runs: ignore, refresh (repeat the reloads once) or fail. Default: on_missing_state in the manifest, else ignore."`
 
 	Refresh []string `sep:"none" placeholder:"REF" help:"Refresh this resource (type#name, or only the name if it is unique): a command runs again. If it changes, settle refreshes its subscribers. Repeatable."`
 

@@ -53,7 +53,7 @@ func causeText(err error) string {
 
 func newDamageError(path string, line int, why error) error {
 	return &Error{fmt.Sprintf("state is damaged: %s:%d: %v; nothing was run. Restore the file, or move it away "+
-		"and apply with --on-missing-state refresh: then every subscriber is refreshed once, since what was owed is lost", path, line, why), why}
+		"and apply with --on-missing-state refresh: then the reloads are repeated once, since what was owed is lost", path, line, why), why}
 }
 
 // newHeaderError explains an unknown first line of a journal.

@@ -119,7 +119,7 @@ func TestObstaclesAreExplained(t *testing.T) {
 			"cannot save state: DIR/web/journal: is a directory" + flag},
 		{"a journal that is none", func(t *testing.T, s Store) { write(t, s.file("journal"), "x\n") },
 			"state is damaged: DIR/web/journal:1: it is not the first line of a journal of settle; nothing was run. " +
-				"Restore the file, or move it away and apply with --on-missing-state refresh: then every subscriber is refreshed once, since what was owed is lost"},
+				"Restore the file, or move it away and apply with --on-missing-state refresh: then the reloads are repeated once, since what was owed is lost"},
 	}
 	for _, row := range rows {
 		t.Run(row.name, func(t *testing.T) {

@@ -15,16 +15,15 @@ func TestWhichSumsOfInputsChange(t *testing.T) {
 		commit = "; git add -A; git -c user.name=a -c user.email=a@example.org commit -qm a"
 		setup  = "git init -q; mkdir src deploy; echo '*.o' >.gitignore; touch src/a.c src/.hidden 'src/[id].c' deploy/x; ln -s src link"
 		module = "git init -q lib; (cd lib; touch a.c" + commit + ")"
-		all    = "committed tracked present"
 	)
 	for _, c := range []struct{ name, pattern, edit, want string }{
-		{"a commit", "src/**", "echo 1 >src/a.c" + commit, all},
-		{"an edit", "src/a.c", "echo 1 >src/a.c", "tracked present"},
-		{"a deletion", "src/*.c", "rm src/a.c", "tracked present"},
-		{"a rename", "**/*.c", "mv src/a.c src/b.c" + commit, all},
-		{"the first match", "db/*.sql", "mkdir db; touch db/1.sql" + commit, all},
+		{"a commit", "src/**", "echo 1 >src/a.c" + commit, "tracked"},
+		{"an edit", "src/a.c", "echo 1 >src/a.c", "tracked"},
+		{"a deletion", "src/*.c", "rm src/a.c", "tracked"},
+		{"a rename", "**/*.c", "mv src/a.c src/b.c" + commit, "tracked"},
+		{"the first match", "db/*.sql", "mkdir db; touch db/1.sql" + commit, "tracked"},
 		{"a new time", "src/**", "touch -t 200001010000 src/a.c", ""},
-		{"an untracked file", "src/**", "touch 'src/new \"a\"\nb'", "present"},
+		{"an untracked file", "src/**", "touch 'src/new \"a\"\nb'", ""},
 		{"an ignored file", "src/**", "touch src/a.o", ""},
 		{"another file", "src/*.c", "touch src/README src.c" + commit, ""},
 		{"a hidden file", "src/**", "echo 1 >src/.hidden" + commit, "unlisted"},
@@ -33,14 +32,14 @@ func TestWhichSumsOfInputsChange(t *testing.T) {
 		{"a hidden file beside another pattern", "src/*", "echo 1 >src/.hidden" + commit, ""},
 		{"an execute bit", "src/**", "chmod +x src/a.c" + commit, "unlisted"},
 		{"an uncommitted execute bit", "src/a.c", "chmod +x src/a.c", "unlisted"},
-		{"a hidden file that the pattern names", "src/**/.*", "echo 1 >src/.hidden" + commit, all},
-		{"a name that looks like a pattern", "src/[id].c", "echo 1 >'src/[id].c'" + commit, all},
-		{"a hidden file in a directory", "src", "echo 1 >src/.hidden" + commit, all},
+		{"a hidden file that the pattern names", "src/**/.*", "echo 1 >src/.hidden" + commit, "tracked"},
+		{"a name that looks like a pattern", "src/[id].c", "echo 1 >'src/[id].c'" + commit, "tracked"},
+		{"a hidden file in a directory", "src", "echo 1 >src/.hidden" + commit, "tracked"},
 		{"a file beside a directory", "src", "touch src.c" + commit, ""},
-		{"a directory that looks like a pattern", "app/[slug]", "mkdir -p 'app/[slug]'; touch 'app/[slug]/page'" + commit, all},
-		{"a file behind a symlink", "link/*.c", "echo 1 >src/a.c" + commit, all},
-		{"a file in a submodule", "lib/a.c", module + commit, all},
-		{"a pattern that enters a submodule", "**/*.c", module + commit, all},
+		{"a directory that looks like a pattern", "app/[slug]", "mkdir -p 'app/[slug]'; touch 'app/[slug]/page'" + commit, "tracked"},
+		{"a file behind a symlink", "link/*.c", "echo 1 >src/a.c" + commit, "tracked"},
+		{"a file in a submodule", "lib/a.c", module + commit, "tracked"},
+		{"a pattern that enters a submodule", "**/*.c", module + commit, "tracked"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
@@ -62,8 +61,7 @@ func TestWhichSumsOfInputsChange(t *testing.T) {
 			before := sumAfter(setup + commit)
 			after := sumAfter(c.edit)
 			for name, differs := range map[string]bool{
-				"committed": before.Committed != after.Committed, "tracked": before.Tracked != after.Tracked, "present": before.Present != after.Present,
-				"unlisted": before.Unlisted != after.Unlisted,
+				"tracked": before.Tracked != after.Tracked, "unlisted": before.Unlisted != after.Unlisted,
 			} {
 				if differs != strings.Contains(c.want, name) {
 					t.Errorf("the sum %q differs: %v", name, differs)
