@@ -207,8 +207,8 @@ func TestFillRaw(t *testing.T) {
 	if want := `echo "a \$x b"`; err != nil || got != want {
 		t.Errorf("a value in raw quotes = %s, %v; want %s", got, err, want)
 	}
-	got, err = fill(nil, marked("rm % last"), []model.Placeholder{raw("a # data\n#b\n'c #d' e#\n")})
-	if want := "rm a 'c #d' e# last"; err != nil || strings.Join(strings.Fields(got), " ") != want {
+	got, err = fill(nil, marked("rm % last"), []model.Placeholder{raw("# it's\na # data\n#b\ndone \\\n#c\n'c #d' \"\\\" #\" e#\n")})
+	if want := `rm a done 'c #d' "\" #" e# last`; err != nil || strings.Join(strings.Fields(got), " ") != want {
 		t.Errorf("raw lines with comments = %s, %v; want %s", got, err, want)
 	}
 	// nothing is to be quoted: nothing has to be understood
