@@ -4,6 +4,8 @@ import (
 	"strings"
 
 	"mvdan.cc/sh/v3/syntax"
+
+	"github.com/settle-cm/settle/model"
 )
 
 // function describes a function that a text declares.
@@ -11,6 +13,7 @@ type function struct {
 	body         *syntax.Stmt
 	readsStatus  bool // its first command reads $? or PIPESTATUS
 	namesStatus  bool // any of its commands may read $?
+	runsVariable bool // it may run an argument as a command, as "$@" does
 	callsCrontab bool
 	endsInExit   bool
 
@@ -25,10 +28,17 @@ func (a *analysis) noteFunctions(file *syntax.File) {
 			a.functions[f.Name.Value] = &function{
 				body: f.Body, readsStatus: a.readsStatus(f.Body) || a.readsPipeStatus(f.Body),
 				namesStatus:  strings.Contains(a.text[f.Pos().Offset():f.End().Offset()], "$?"),
+				runsVariable: contains(f.Body, a.runsVariable),
 				callsCrontab: a.callsCrontab(f.Body), endsInExit: endsIn(f.Body, "exit"),
 			}
 		}
 	}
+}
+
+// runsVariable reports whether node is a command whose program comes from an expansion, or calls a function with such a command.
+func (a *analysis) runsVariable(node syntax.Node) bool {
+	program, _ := splitCall(node)
+	return program == model.PlaceholderByte || program == "eval" || a.findFunction(node).runsVariable
 }
 
 // findFunction returns the function that node calls, or the zero value.
@@ -48,9 +58,10 @@ func (a *analysis) checkRead(s *syntax.Stmt, in scope) {
 	}
 }
 
-// checkPassedFunctions is checkRead for the functions among the arguments of a function that reads $?, as in `retry deploy`.
+// checkPassedFunctions is checkRead for the functions among the arguments of a function that runs its arguments and reads $?,
+// as in `retry deploy`.
 func (a *analysis) checkPassedFunctions(cmd syntax.Command, in scope) {
-	if !a.findFunction(cmd).namesStatus || !a.goesOnForReader() || in.ignoresErrexit {
+	if f := a.findFunction(cmd); !f.runsVariable || !f.namesStatus || !a.goesOnForReader() || in.ignoresErrexit {
 		return
 	}
 	_, args := splitCall(cmd)
