@@ -42,11 +42,12 @@ const (
 
 // scope describes the surroundings of a statement.
 type scope struct {
-	ignoresErrexit bool         // in a tested statement or a substitution, where bash ignores -e
-	inFunction     bool         // the caller may test the function
-	inSubshell     bool         // since the innermost function began
-	inCrontabPipe  bool         // no failure counts
-	reprinted      *syntax.Stmt // see findReprinted
+	ignoresErrexit   bool         // in a tested statement or a substitution, where bash ignores -e
+	inFunction       bool         // the caller may test the function
+	inSubshell       bool         // since the innermost function began
+	inCrontabPipe    bool         // no failure counts
+	isPipeStatusRead bool         // the command after a statement with the fate read uses PIPESTATUS
+	reprinted        *syntax.Stmt // see findReprinted
 }
 
 // analyze returns the analysis of a text, given its syntax tree or nil.
@@ -71,7 +72,9 @@ func (a *analysis) visitList(list []*syntax.Stmt, last fate, in scope) {
 		case a.failsText(list[i+1]):
 			a.visit(s, passed, in)
 		case a.readsStatus(list[i+1]) || a.readsPipeStatus(list[i+1]):
-			a.visit(s, read, in)
+			inner := in
+			inner.isPipeStatusRead = a.readsPipeStatus(list[i+1])
+			a.visit(s, read, inner)
 		default:
 			a.visit(s, lost, in)
 		}
@@ -184,7 +187,7 @@ func (a *analysis) correctErrexit(s *syntax.Stmt, status fate, in scope) {
 	switch {
 	case status == read && a.goesOnForReader():
 		words = " && :" // keeps the status
-		if a.namesPipeStatus {
+		if in.isPipeStatusRead {
 			words += strings.Repeat(" | :", len(listMembers(s))-1) // keeps the length of PIPESTATUS
 		}
 	case status != lost || in.inCrontabPipe || !calls(s.Cmd, "cd", "pushd"):

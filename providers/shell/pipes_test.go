@@ -138,6 +138,7 @@ func TestTheOptionsAndVariablesOfATextKeepTheirMeaning(t *testing.T) {
 		{"fail | cat; echo $? ${PIPESTATUS[*]}", "7 7 0"},
 		{"true | fail; echo $? ${PIPESTATUS[*]}", "7 0 7"},
 		{"true | cat; echo ${PIPESTATUS[*]}", "0 0"},
+		{"yes | grep -q y; echo $?; true | cat; echo ${PIPESTATUS[0]}", "0 0"},
 		{"fail | cat || exit ${PIPESTATUS[0]}; echo on", "exit 7"},
 		{"if fail | gzip >f; then echo yes; else echo ${PIPESTATUS[0]}; fi", "7"},
 		{"v=$(fail | cat); f() { echo ${PIPESTATUS[0]}; }; echo on", "exit 7"},
