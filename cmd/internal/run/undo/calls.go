@@ -26,26 +26,29 @@ func (h *Hold) followCalls(tasks model.Tasks) {
 			continue
 		}
 		if now := task.Signature().UpdateID(id); now != id {
-			h.rename(id, now)
+			h.moveCall(id, now)
 		}
 	}
 }
 
-// hashUsedDefaults returns fingerprint.Parameters of r.
-func (c *Checkout) hashUsedDefaults(r *model.Resource) map[string]string {
+// hashParameters returns fingerprint.Parameters of r.
+func (c *Checkout) hashParameters(r *model.Resource) map[string]string {
 	if r.Signature() == nil {
 		return nil
 	}
 	hashes := map[string]string{}
 	for _, p := range r.Signature().Parameters {
-		if _, isGiven := r.Origin.Call.Values[p.Name]; p.HasLiteral && !isGiven {
+		if value, isGiven := r.Origin.Call.Values[p.Name]; isGiven {
+			hashes[p.Name] = c.digester.hash(p.Name + "=" + value)
+		} else if p.HasLiteral {
 			hashes[p.Name] = c.digester.hash(p.Name + "=" + p.Default)
 		}
 	}
 	return hashes
 }
 
-// FollowDefaults moves the hold of a call whose default has changed since to the call that names the earlier default.
+// FollowDefaults moves the hold of a call to the call that has the same values now. An id omits the values that equal their
+// default, so the id changes with a default.
 func (h *Hold) FollowDefaults(c *Checkout) {
 	for _, id := range h.ListChanged() {
 		if !h.Release.has(id) || h.Release.Resources[id].Parameters == nil {
@@ -53,24 +56,33 @@ func (h *Hold) FollowDefaults(c *Checkout) {
 		}
 		for n := range c.whole.Resources {
 			r := &c.whole.Resources[n]
-			if !h.HasChange(r.ID()) && r.IsDerivedTask() && c.findEarlierID(r, h.Release.Resources[id].Parameters) == id {
-				h.rename(id, r.ID())
+			if r.IsDerivedTask() && r.Signature().HasCall(id) && !h.HasChange(r.ID()) && c.hasValues(r, h.Release.Resources[id].Parameters) {
+				h.moveCall(id, r.ID())
 				break
 			}
 		}
 	}
 }
 
-// findEarlierID returns the id that the call r had while its task had these defaults; see fingerprint.Parameters.
-func (c *Checkout) findEarlierID(r *model.Resource, defaults map[string]string) string {
-	earlier := *r.Signature()
-	earlier.Parameters = slices.Clone(earlier.Parameters)
-	for i, p := range earlier.Parameters {
-		if value, isGiven := r.Origin.Call.Values[p.Name]; isGiven && defaults[p.Name] == c.digester.hash(p.Name+"="+value) {
-			earlier.Parameters[i].Default, earlier.Parameters[i].HasLiteral = value, true
-		}
+// hasValues reports whether the call r has the values of a stored fingerprint.Parameters. A parameter that stored lacks must have
+// its default.
+func (c *Checkout) hasValues(r *model.Resource, stored map[string]string) bool {
+	now := c.hashParameters(r)
+	return !slices.ContainsFunc(r.Signature().Parameters, func(p model.Parameter) bool {
+		_, isGiven := r.Origin.Call.Values[p.Name]
+		return (isGiven || stored[p.Name] != "") && stored[p.Name] != now[p.Name]
+	})
+}
+
+// moveCall is rename for a call. The old id stays in the release, because other fingerprints may list it as a dependency.
+func (h *Hold) moveCall(from, to string) {
+	h.rename(from, to)
+	if h.Release.has(from) {
+		h.Release.Resources[to] = h.Release.Resources[from]
 	}
-	return earlier.UpdateID(r.ID())
+	if at := slices.Index(h.Superseded, from); at >= 0 {
+		h.Superseded[at] = to
+	}
 }
 
 // rename moves a held change to another id.
