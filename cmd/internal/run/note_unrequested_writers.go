@@ -40,11 +40,9 @@ func (r *run) noteUnrequestedWriters() {
 
 func (r *run) noteUnrequestedWriter(reader, writer *model.Resource) {
 	id := writer.ID()
-	advice := "add require: " + id + " to run both"
+	advice := "add require: " + id + " to run both, or require: " + id + "* to use the files as they are"
 	if writer.IsDerivedTask() { // no pattern matches a call with values
 		advice = "call " + writer.Signature().String() + " before it, or add that call to its require"
-	} else {
-		advice += ", or require: " + id + "* to use the files as they are"
 	}
 	note := r.newInputsNote(reader, "it reads outputs of "+id+", which is not requested, so they may be old", advice)
 	r.l.Report.Warnings = append(r.l.Report.Warnings, note)

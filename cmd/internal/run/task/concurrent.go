@@ -15,7 +15,7 @@ import (
 // commands of the last selection form the concurrent phase, which starts after the run has released the lock. This
 // file decides which commands these are, and run/task_lock.go releases the lock.
 
-// NeedsNoLock reports whether r may run in a call that never takes the lock. whole is its manifest.
+// NeedsNoLock reports whether r may run in a call that never takes the lock.
 func NeedsNoLock(r *model.Resource) bool {
 	return isMarkedConcurrent(r) && !r.Publishes() && mayLeaveLock(r)
 }

@@ -55,6 +55,7 @@ func (x *index) readsOtherCall(reader, generator *model.Resource, isCalled func(
 	})
 }
 
+// sharesOutputs reports whether a file can be under the `generates` of both a and b.
 func sharesOutputs(a, b *model.Resource) bool {
 	overlaps := func(p fileset.Pattern) bool { return b.Generates().MayOverlap(&fileset.Input{Pattern: p}) }
 	return a.Generates() != nil && slices.ContainsFunc(a.Generates().Include, overlaps)
