@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
 	"github.com/settle-cm/settle/resources/provision/contract"
 )
@@ -29,8 +30,9 @@ func (s *server) listPolicyKinds(r *contract.Reply) []policyKind {
 	}
 }
 
-// policyTargets lists the policies of a reply, and the removal of each policy that settle wrote and the reply withdraws. If
-// the reply omits a kind, settle's policies of that kind stay, and get a note.
+// policyTargets lists the policies of a reply, and the removal of each policy that the reply withdraws. A map with entries
+// replaces all policies of its kind, and an empty map removes the policies that settle wrote. If the reply omits a kind,
+// settle's policies of that kind stay, and get a note.
 func (s *server) policyTargets(a *answer) (list []target, err error) {
 	for _, kind := range s.listPolicyKinds(a.reply) {
 		files := s.policyFiles(kind.dir, kind.policies)
@@ -38,7 +40,7 @@ func (s *server) policyTargets(a *answer) (list []target, err error) {
 			return nil, fmt.Errorf("refusing to write the policies to %s: Choria reads them beside config_file, in %s; set directory to %s",
 				s.actionPolicies(), read, filepath.Dir(s.config))
 		}
-		own, err := s.listOwnPolicies(kind, a)
+		own, foreign, err := s.listInstalledPolicies(kind, a)
 		if err != nil {
 			return nil, err
 		}
@@ -47,7 +49,10 @@ func (s *server) policyTargets(a *answer) (list []target, err error) {
 			a.notes = append(a.notes, s.noteOmittedPolicies(kind.key, own)...)
 			continue
 		}
-		for _, path := range own {
+		if len(kind.policies) == 0 {
+			foreign = nil
+		}
+		for _, path := range slices.Concat(own, slices.DeleteFunc(foreign, s.isDeclared)) {
 			if kind.policies[filepath.Base(path)] == "" {
 				list = append(list, target{path: path, gone: true, isRecorded: true})
 			}
@@ -75,13 +80,14 @@ func (s *server) policyFiles(dir string, policies map[string]string) []target {
 	return append(list, files...)
 }
 
-// listOwnPolicies returns the paths of the installed policies that settle has written, and adds them to a.written. Without a
-// record, as after settle 0.8 or a lost state, those are the files with policyMode, if settle wrote the configuration.
-func (s *server) listOwnPolicies(kind policyKind, a *answer) (paths []string, err error) {
+// listInstalledPolicies returns the paths of the policies that settle has written, and of the other policies. It adds
+// settle's policies to a.written. Without a record, as after settle 0.8 or a lost state, those are the files with
+// policyMode, if settle wrote the configuration.
+func (s *server) listInstalledPolicies(kind policyKind, a *answer) (own, foreign []string, err error) {
 	entries, err := os.ReadDir(kind.dir)
 	isRequested := kind.policies != nil
 	if err != nil && !errors.Is(err, os.ErrNotExist) && isRequested {
-		return nil, fmt.Errorf("read the policies: %w", err)
+		return nil, nil, fmt.Errorf("read the policies: %w", err)
 	}
 	goesByMode := len(entries) > 0 && a.record == nil && s.hasWrittenConfiguration()
 	a.needsRecord = a.needsRecord || isRequested || len(entries) > 0
@@ -89,10 +95,17 @@ func (s *server) listOwnPolicies(kind policyKind, a *answer) (paths []string, er
 		path := filepath.Join(kind.dir, entry.Name())
 		digest, hasPolicyMode := s.digestPolicy(kind, path)
 		if digest != "" && (a.record[digest] || goesByMode && hasPolicyMode) {
-			paths, a.written = append(paths, path), append(a.written, digest)
+			own, a.written = append(own, path), append(a.written, digest)
+		} else if strings.HasSuffix(path, kind.suffix) && (entry.Type().IsRegular() || entry.Type() == os.ModeSymlink) {
+			foreign = append(foreign, path)
 		}
 	}
-	return paths, nil
+	return own, foreign, nil
+}
+
+// isDeclared reports whether another resource declares path. If a reply removed that policy, each apply would write it again.
+func (s *server) isDeclared(path string) bool {
+	return s.findOwner != nil && s.findOwner(model.PathObject(path)) != ""
 }
 
 // digestPolicy returns the digest of an installed policy, or "" if settle cannot have written the file at path.

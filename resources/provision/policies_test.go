@@ -79,6 +79,21 @@ func TestOnlyAnUnrecordedPolicyGetsABackup(t *testing.T) {
 	s.wantBackup("etc/policies/b.policy", "B")
 }
 
+func TestAMapWithEntriesReplacesAllPoliciesOfItsKind(t *testing.T) {
+	s := newSite(t)
+	for _, name := range []string{"old.policy", "groups", "directory.policy/file", "rego/old.rego"} {
+		s.write("etc/policies/"+name, "by hand")
+	}
+	s.must(os.Symlink("groups", s.path("etc/policies/link.policy")))
+	const actions = `, "action_policies": {"a.policy": "A"}`
+	s.want(s.applyPolicies(actions), model.Changed,
+		"policies/a.policy written, policies/link.policy removed, policies/old.policy removed, server.conf written")
+	s.wantBackup("etc/policies/old.policy", "by hand")
+	s.want(s.applyPolicies(actions), model.Stable, "as the helper says")
+	s.want(s.applyPolicies(`, "opa_policies": {"a.rego": ""}`), model.Changed, "policies/rego/old.rego removed")
+	s.wantBackup("etc/policies/rego/old.rego", "by hand")
+}
+
 func TestEmptyPolicyGetsNoFile(t *testing.T) {
 	s := newSite(t)
 	s.want(s.applyPolicies(`, "action_policies": {"a.policy": "A", "b.policy": ""}`), model.Changed, "policies/a.policy written, server.conf written")
@@ -87,8 +102,8 @@ func TestEmptyPolicyGetsNoFile(t *testing.T) {
 
 func TestNoteOnPoliciesThatAReplyLeavesInForce(t *testing.T) {
 	s := newSite(t)
-	s.write("etc/policies/foreign.policy", "by hand")
 	s.wantOnly(s.applyPolicies(`, "action_policies": {"a.policy": "A"}`).Notes(), "")
+	s.write("etc/policies/foreign.policy", "by hand")
 	for _, keys := range []string{"", `, "action_policies": null`} {
 		s.expectText(strings.Join(s.applyPolicies(keys).Notes(), "\n"),
 			`the reply has no action_policies, so these policies stay in force: policies/a.policy; to remove them, let the helper return "action_policies": {}`)

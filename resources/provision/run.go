@@ -15,6 +15,7 @@ import (
 // Check decides by creates and guards. Only with ask.Probe it starts the helper and
 // compares the reply with the machine.
 func (s *server) Check(ctx context.Context, ask model.Ask) (model.Decision, error) {
+	s.findOwner = ask.Owner
 	d, err := s.decide(ctx, ask)
 	if err != nil || !d.Act {
 		s.noteAuthority(&d, nil)

@@ -97,6 +97,8 @@ type server struct {
 	upgradeOptional       bool
 	pauseFile             string
 	sensitive             bool
+
+	findOwner func(model.Object) string // Ask.Owner of the last Check, for Run; may be nil
 }
 
 // credentials are the keys and tokens that a provision names.
