@@ -85,6 +85,7 @@ func TestSchemaAcceptsValidManifests(t *testing.T) {
 		all["doubtful "+name] = text
 	}
 	all["applied files"] = "ccm: {resources: [{apply: [{a.yaml: {data: {port: 80}}}, {b.yaml: null}]}]}"
+	all["years"] = "resources: [{exec: [{a: {command: a, timeout: 1y}}, {b: {command: b, timeout: 2 years}}]}]"
 	examples, err := filepath.Glob("examples/*.yaml")
 	if err != nil {
 		t.Fatal(err)

@@ -19,6 +19,7 @@ var durationUnits = map[string]time.Duration{
 	"s": time.Second, "m": time.Minute, "h": time.Hour, "d": 24 * time.Hour, "w": 7 * 24 * time.Hour,
 	"usec": time.Microsecond, "msec": time.Millisecond, "sec": time.Second, "second": time.Second, "min": time.Minute,
 	"minute": time.Minute, "hr": time.Hour, "hour": time.Hour, "day": 24 * time.Hour, "week": 7 * 24 * time.Hour,
+	"y": 365 * 24 * time.Hour, "year": 365 * 24 * time.Hour,
 }
 
 // ErrDuration and ErrUnit are the errors of ParseDuration. ErrUnit is for a bare
@@ -29,7 +30,7 @@ var (
 )
 
 // ParseDuration parses a duration of a manifest or a flag: Go's form, also with d
-// for 24 hours and w for seven days, or systemd's (1h 30min), and never negative. 0 needs no unit.
+// for 24 hours, w for seven days and y for 365 days, or systemd's (1h 30min), and never negative. 0 needs no unit.
 func ParseDuration(text string) (time.Duration, error) {
 	if text == "0" {
 		return 0, nil

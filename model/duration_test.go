@@ -40,7 +40,9 @@ func TestParseDuration(t *testing.T) {
 		{"5 months", 0, ErrDuration},
 		{"5m!", 0, ErrDuration},
 		{"5min", 5 * time.Minute, nil},
-		{"1y", 0, ErrDuration},
+		{"1y", 365 * 24 * time.Hour, nil},
+		{"2 years 1d", 731 * 24 * time.Hour, nil},
+		{"1M", 0, ErrDuration}, // a month in CCM, but easily meant as a minute
 		{"200000d", 0, ErrDuration},
 		{".5s", 0, ErrDuration},
 	} {
