@@ -35,6 +35,9 @@ const binaryHeader = "age-encryption.org/"
 
 // Encrypt encrypts text for the recipients. The result is ASCII-armored, so that it survives git and email.
 func Encrypt(text []byte, to Recipients) ([]byte, error) {
+	if err := to.checkKinds(); err != nil {
+		return nil, err
+	}
 	var out bytes.Buffer
 	armored := armor.NewWriter(&out)
 	list := slices.Clone(to.list)

@@ -1,6 +1,7 @@
 package encrypted
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -30,6 +31,8 @@ type Recipients struct {
 	Path string // the file that lists the keys
 	list []age.Recipient
 	keys []string // the keys as strings, without ssh options and comments
+
+	postQuantumLine, classicLine int // of the first key of each kind; 0 if there is none
 
 	place string // location digest from findListAbove; "" if the list is in the file's directory
 }
@@ -80,11 +83,26 @@ func parseRecipients(path, text string) (Recipients, error) {
 			return Recipients{}, fmt.Errorf("%s:%d: %w", path, i+1, err)
 		}
 		r.list, r.keys = append(r.list, one), append(r.keys, wholeKey().FindString(line))
+		if isPostQuantum(line) {
+			r.postQuantumLine = cmp.Or(r.postQuantumLine, i+1)
+		} else {
+			r.classicLine = cmp.Or(r.classicLine, i+1)
+		}
 	}
 	if len(r.list) == 0 {
 		return Recipients{}, model.NewAdvice(path+" has no key", "list the public keys there, one a line")
 	}
 	return r, nil
+}
+
+// checkKinds returns an error if the list has a post-quantum key beside another kind of key, which age refuses.
+func (r Recipients) checkKinds() error {
+	if r.postQuantumLine == 0 || r.classicLine == 0 {
+		return nil
+	}
+	return fmt.Errorf("%s:%d: %w", r.Path, r.postQuantumLine, model.NewAdvice(
+		fmt.Sprintf("age cannot combine this post-quantum key with the ssh key or classic age key on line %d", r.classicLine),
+		"replace it by a key from age-keygen -pq=false, or list only post-quantum keys"))
 }
 
 // publicKey matches an age or ssh public key. It is used to count the keys on a line.
