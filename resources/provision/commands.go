@@ -7,6 +7,7 @@ import (
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/proc"
+	"github.com/settle-cm/settle/resources/provision/contract"
 )
 
 // stateShutdown is the last state of a server that the helper had shut down.
@@ -67,7 +68,7 @@ func (s *server) upgrade(ctx context.Context, stage model.Stage, a *answer, effe
 		now, err = s.runningVersion(ctx)
 		switch {
 		case err != nil:
-		case now == to:
+		case contract.HasVersion(now, to):
 			effect.Reason = "upgraded to " + to
 			return true, nil
 		default:

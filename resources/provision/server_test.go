@@ -57,6 +57,14 @@ func TestDiffShowsTheLinesOfARemovedPolicy(t *testing.T) {
 	s.want(apply, model.Changed, "policies/old.policy removed")
 }
 
+func TestUpgradeToAVersionWithAnEpoch(t *testing.T) {
+	s := newSite(t)
+	s.write("version", "0.30.0\n")
+	s.write("next", "0.31.0\n")
+	s.answers(minimal(`, "upgrade": "0:0.31.0"`))
+	s.want(s.apply("features: [upgrades]\nversion_command: cat version\non_upgrade: cp next version"), model.Changed, "upgraded to 0:0.31.0")
+}
+
 func TestUpgrades(t *testing.T) {
 	s := newSite(t)
 	s.write("version", "0.30.0\n")

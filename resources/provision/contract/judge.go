@@ -144,7 +144,7 @@ func oneLine(text string) string {
 
 // mustUpgrade says whether the server has to be upgraded before anything else.
 func (j *judge) mustUpgrade() bool {
-	return j.s.Features.Upgrades && !j.s.NoUpgrade && j.Upgrade != "" && j.Upgrade != j.s.Version
+	return j.s.Features.Upgrades && !j.s.NoUpgrade && j.Upgrade != "" && !HasVersion(j.s.Version, j.Upgrade)
 }
 
 // checkUpgrade refuses a text that is no version. The command of on_upgrade gets it in its
@@ -155,7 +155,7 @@ func (j *judge) checkUpgrade() {
 	case v == "":
 	case strings.ContainsFunc(v, control):
 		j.refuse("$.upgrade", fmt.Sprintf("%q is not a version", v), "")
-	case !j.s.Features.Upgrades && v != j.s.Version:
+	case !j.s.Features.Upgrades && !HasVersion(j.s.Version, v):
 		j.refuse("$.upgrade", fmt.Sprintf("nothing upgrades the server to %q: the feature upgrades is off", v),
 			"add it to features, with on_upgrade and version_command, or let the helper omit upgrade")
 	}

@@ -196,6 +196,7 @@ func TestJudge(t *testing.T) {
 		{name: "an empty key", change: config("", "x"), action: "refuse", errors: `$.configuration[""]: the key is empty`},
 		{name: "a key with white space around it", change: config(" a", "x"), action: "refuse", errors: `$.configuration[" a"]: the key has white space around it, which would be lost`},
 		{name: "a known boolean that is none", change: config("rpcaudit", "on"), action: "apply", warnings: `$.configuration.rpcaudit: "on" is not a boolean; write true or false`},
+		{name: "a boolean of provisioning that is none", change: config(provisionKey+".allow_update", "on"), action: "apply", warnings: `$.configuration["plugin.choria.server.provision.allow_update"]: "on" is not a boolean; write true or false`},
 		{name: "a known boolean in another word", change: config("rpcaudit", "Y"), action: "apply"},
 		{name: "provisioning stays on", change: config(provisionKey, "true"), action: "apply", warnings: `$.configuration["plugin.choria.server.provision"]: is "true": the server would provision for ever; set it to false`},
 
@@ -220,6 +221,9 @@ func TestJudge(t *testing.T) {
 		{name: "an upgrade beside a reply that is refused", change: m{"upgrade": "0.31.0", "ca": "x"}, situation: upgrades, action: "refuse", errors: "$.ca: is not PEM: it has no -----BEGIN line | $.ca: a ca without a certificate; answer with both or none"},
 		{name: "an upgrade to what is there, without the feature", change: m{"upgrade": "0.30.0"}, action: "apply"},
 		{name: "an upgrade to what is there", change: m{"upgrade": "0.30.0"}, situation: upgrades, action: "apply"},
+		{name: "the running version with an epoch", change: m{"upgrade": "0:0.30.0"}, situation: upgrades, action: "apply"},
+		{name: "the running version with an epoch, without the feature", change: m{"upgrade": "0:0.30.0"}, action: "apply"},
+		{name: "another release of the running version", change: m{"upgrade": "0.30.0-2"}, situation: upgrades, action: "upgrade"},
 		{name: "an upgrade to what is there without configuration", change: m{"configuration": nil, "upgrade": "0.30.0"}, situation: upgrades, action: "refuse", errors: `no configuration: received "upgrade"`},
 		{name: "an upgrade of an unknown version", change: m{"upgrade": "0.30.0"}, situation: func(s *Situation) { upgrades(s); s.Version = "" }, action: "upgrade"},
 		{name: "an upgrade that was given up", change: m{"upgrade": "0.31.0"}, situation: func(s *Situation) { upgrades(s); s.NoUpgrade = true }, action: "apply"},
