@@ -29,9 +29,14 @@ type Sample struct {
 // Label is one dimension of a sample.
 type Label struct{ Name, Value string }
 
-// Labels returns the labels of every metric about a run. Metrics adds the label `project`.
+// Labels returns the labels of every metric about a run. Metrics adds the label `project`. A task has a mode of its own,
+// because node_exporter serves only one of two equal series, even from different files.
 func Labels(r *model.Report) []Label {
-	return []Label{{"manifest", r.Manifest}, {"mode", r.Mode}}
+	mode := r.Mode
+	if r.IsTask && mode == "apply" {
+		mode = "task"
+	}
+	return []Label{{"manifest", r.Manifest}, {"mode", mode}}
 }
 
 const lastSuccess = "settle_last_success_timestamp_seconds"

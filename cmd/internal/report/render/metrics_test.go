@@ -145,6 +145,17 @@ func TestMetricsNameTheirProject(t *testing.T) {
 	}
 }
 
+func TestMetricsOfATaskDifferFromThoseOfAnApply(t *testing.T) {
+	apply, task := report("apply", 0, nil), report("apply", 1, nil)
+	task.IsTask = true
+	f := parseMetrics(t, Metrics([]settle.Report{apply, task}, Options{}))
+	for mode, want := range map[string]float64{"apply": 0, "task": 1} {
+		if got := value(t, f["settle_exit_code"], map[string]string{"mode": mode}); got != want {
+			t.Errorf("the exit code of the %s is %v, want %v", mode, got, want)
+		}
+	}
+}
+
 func TestMetricsOfTypesFollowThoseOfSettle(t *testing.T) {
 	labels := []Label{{"site", "lab"}, {"manifest", "site.yaml"}}
 	families := []Family{
