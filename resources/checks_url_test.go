@@ -31,6 +31,9 @@ func serveSite(w http.ResponseWriter, r *http.Request) {
 		<-r.Context().Done()
 	case "/cut":
 		w.Header().Set("Content-Length", "100")
+	case "/gzip":
+		w.Header().Set("Content-Encoding", "gzip")
+		_, _ = w.Write([]byte("\x1f\x8b"))
 	case "/endless":
 		for r.Context().Err() == nil {
 			_, _ = w.Write(make([]byte, 1<<16))
@@ -80,6 +83,11 @@ var urlCases = []struct{ situation, check, want string }{
 	{"a list replaces the default", `{url: "http://PLAIN/", status: [401, 403]}`, "status 200 from http://PLAIN/, expected 401 or 403"},
 	{"redirects without an end", `"http://PLAIN/loop"`, "http://PLAIN/loop: more than 10 redirects"},
 	{"the wrong page", `{url: "http://PLAIN/", contains: shop}`, "the answer from http://PLAIN/ lacks the text"},
+	{
+		"a compressed page", `{url: "http://PLAIN/gzip", contains: shop}`,
+		`the answer from http://PLAIN/gzip lacks the text of contains: it has Content-Encoding "gzip"`,
+	},
+	{"a compressed page without contains", `"http://PLAIN/gzip"`, ""},
 	{"a page without an end", `{url: "http://PLAIN/endless", contains: shop}`, "the first MiB"},
 	{"a page that is cut", `"http://PLAIN/cut"`, "http://PLAIN/cut: the server closed the connection"},
 	{"a site that hangs", `{url: "http://PLAIN/hang", timeout: 50ms}`, "http://PLAIN/hang: timed out after 50ms"},

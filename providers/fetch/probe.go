@@ -163,7 +163,7 @@ func (v *visit) judge(ctx context.Context, response *http.Response) error {
 		return v.describeStatus(response)
 	}
 	body, err := io.ReadAll(io.LimitReader(response.Body, maxProbed))
-	switch {
+	switch encoding := response.Header.Get("Content-Encoding"); {
 	case err != nil:
 		return v.describeFailure(ctx, err)
 	case strings.Contains(string(body), v.probe.Contains):
@@ -171,6 +171,9 @@ func (v *visit) judge(ctx context.Context, response *http.Response) error {
 			v.probe.Read(v.last.Hostname(), body)
 		}
 		return nil
+	case encoding != "" && !strings.EqualFold(encoding, "identity"):
+		return fmt.Errorf("the answer from %s lacks the text of contains: it has Content-Encoding %.40q, which settle does not decode",
+			v.describePlace(), encoding)
 	case len(body) == maxProbed:
 		return fmt.Errorf("the first MiB of the answer from %s lacks the text of contains", v.describePlace())
 	}
