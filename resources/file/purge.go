@@ -259,7 +259,7 @@ func (s *search) isDeclared(path string) bool {
 		}
 		return true
 	}
-	if name := filepath.Base(path); strings.HasPrefix(name, ".") && strings.HasSuffix(name, ".settle-new") {
+	if final := findFinalPath(path); final != path && !s.isHalfRemoved(path, final) {
 		return true // a temporary file that another run may be writing
 	}
 	resolved := filepath.Join(s.w.Disk.Real(filepath.Dir(path)), filepath.Base(path))
@@ -268,6 +268,25 @@ func (s *search) isDeclared(path string) bool {
 	}
 	outcome, _ := s.ask.Planned.State.Of(model.PathObject(path))
 	return outcome.Absent
+}
+
+// findFinalPath returns DIR/NAME for the temporary path DIR/.NAME.settle-new, and any other path unchanged. The removal of a
+// temporary directory wraps its name again.
+func findFinalPath(path string) string {
+	name, isHidden := strings.CutPrefix(filepath.Base(path), ".")
+	name, hasSuffix := strings.CutSuffix(name, ".settle-new")
+	if !isHidden || !hasSuffix || strings.Trim(name, ".") == "" {
+		return path
+	}
+	return findFinalPath(filepath.Join(filepath.Dir(path), name))
+}
+
+// isHalfRemoved reports whether a temporary entry is the rest of a directory that a killed purge was removing. A resource
+// removes the temporary entry of its own path, but final has no resource.
+func (s *search) isHalfRemoved(temporary, final string) bool {
+	info, err := os.Lstat(temporary)
+	isPurged := s.force && !s.isSpared(final) && !s.isCopied(final) && s.ask.Owner(model.PathObject(final)) == ""
+	return err == nil && info.IsDir() && isPurged
 }
 
 // isCopied reports whether a recursive copy in the manifest provides path, or might once its `source` exists.

@@ -63,6 +63,17 @@ func TestWhichEntriesAPurgeRemoves(t *testing.T) {
 			"warning: purge leaves the directory DIR/d/sub alone: declare it, or set force: true to remove it",
 		},
 		{"a subdirectory with force", "d/sub/a d/sub/b", purgedDirectory + ", force: true", nil, "not declared: sub/ with 2 entries"},
+		{
+			"the rest of a subdirectory after a killed purge", "d/.sub.settle-new/a d/..old.settle-new.settle-new/a",
+			purgedDirectory + ", force: true", nil,
+			"not declared: ..old.settle-new.settle-new/ with 1 entry, .sub.settle-new/ with 1 entry",
+		},
+		{
+			"not a temporary file, nor the temporary directory of a path that stays",
+			"d/.a.settle-new d/.app.settle-new/a d/.b.local.settle-new/a", purgedDirectory + `, force: true, spare: "*.local"`,
+			map[string]string{"d/app": "archive#app"},
+			"",
+		},
 		{"in a copy, what the source lacks", "src/a src/sub/b d/a d/x d/sub/b d/sub/y", purgedCopy, nil, "not declared: sub/y, x"},
 		{
 			"not the copies of a source that is empty", "src/ d/a", purgedCopy,
