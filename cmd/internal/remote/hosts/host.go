@@ -14,6 +14,7 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/value"
 )
 
 // Host is an inventory host, including what it inherits from its groups.
@@ -98,9 +99,11 @@ func (l *Login) set(pos model.Pos, field, text string) error {
 		l.Port = text
 		return nil
 	case "sudo":
-		if l.Sudo = text; text != "true" && text != "false" {
+		isOn, ok := value.ParseSwitch(text)
+		if !ok {
 			return refuse(pos, fmt.Sprintf("sudo: want true or false, got %q", text), "")
 		}
+		l.Sudo = strconv.FormatBool(isOn)
 		return nil
 	case "next_login":
 		l.Next = text

@@ -8,6 +8,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"gopkg.in/yaml.v3"
+
+	"github.com/settle-cm/settle/model"
 )
 
 // describe returns a line for each host: its name, login and groups.
@@ -110,6 +112,16 @@ func TestMistakes(t *testing.T) {
 	} {
 		if _, err := Read(Options{}, File{Path: "h", Data: []byte(text)}); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v, want %s", text, err, want)
+		}
+	}
+}
+
+func TestSudoIsAnyBooleanOfYAML(t *testing.T) {
+	t.Parallel()
+	for text, want := range map[string]string{"true": "true", "TRUE": "true", "yes": "true", "False": "false", "off": "false", "root": ""} {
+		var l Login
+		if err := l.set(model.Pos{}, "sudo", text); l.Sudo != want || (err != nil) != (want == "") {
+			t.Errorf("%s: got %q, %v; want %q", text, l.Sudo, err, want)
 		}
 	}
 }
