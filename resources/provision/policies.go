@@ -23,6 +23,11 @@ type policyKind struct {
 	policies         map[string]string // nil if the reply omits the key
 }
 
+// includes reports whether a directory entry is a policy of this kind.
+func (k policyKind) includes(entry os.DirEntry) bool {
+	return strings.HasSuffix(entry.Name(), k.suffix) && (entry.Type().IsRegular() || entry.Type() == os.ModeSymlink)
+}
+
 func (s *server) listPolicyKinds(r *contract.Reply) []policyKind {
 	return []policyKind{
 		{"action_policies", s.actionPolicies(), ".policy", r.ActionPolicies},
@@ -96,7 +101,7 @@ func (s *server) listInstalledPolicies(kind policyKind, a *answer) (own, foreign
 		digest, hasPolicyMode := s.digestPolicy(kind, path)
 		if digest != "" && (a.record[digest] || goesByMode && hasPolicyMode) {
 			own, a.written = append(own, path), append(a.written, digest)
-		} else if strings.HasSuffix(path, kind.suffix) && (entry.Type().IsRegular() || entry.Type() == os.ModeSymlink) {
+		} else if kind.includes(entry) {
 			foreign = append(foreign, path)
 		}
 	}
