@@ -43,7 +43,7 @@ func essenceOf(m *model.Manifest) essence {
 		e.Guarded = append(e.Guarded, r.IsGuarded())
 		if r.Exec != nil {
 			r.Exec = new(*r.Exec)
-			r.Exec.Creates, r.Exec.Inputs = nil, nil
+			r.Exec.Creates, r.Exec.Inputs, r.Exec.BoundInputs = nil, nil, nil
 			r.Exec.Effects.IsBoundToCheckout = false // cwd is rendered as an absolute path
 		}
 		r.Origin.IsLoopItem, r.Origin.LoopValue = false, ""

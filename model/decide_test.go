@@ -39,7 +39,7 @@ func TestDecide(t *testing.T) {
 		}}, act: true, reason: "refreshed by exec#p, and owed by exec#q"},
 		{name: "2: a lost state does not override creates", cond: model.Guards{Creates: []string{there}}, ask: lost, reason: "creates /there exists", read: []string{"creates"}},
 		{name: "2: nor an error of creates", cond: model.Guards{Creates: []string{dark}}, ask: lost, err: "permission denied", read: []string{"creates"}},
-		{name: "2: a lost state overrides guards", cond: model.Guards{Creates: []string{gone}, Commands: []model.Guard{guard("unless", yes)}}, ask: lost, act: true, reason: "refresh owed because the state is missing"},
+		{name: "2: nor a guard", cond: model.Guards{Commands: []model.Guard{guard("unless", yes)}}, ask: lost, reason: "unless exit 0", read: []string{"unless"}},
 		{name: "2: a change beside a lost state", cond: model.Guards{Creates: []string{there}}, ask: model.Ask{Refresh: model.PendingRefresh{
 			Due: model.Yes, By: []string{"exec#p"}, Owed: lost.Refresh.Owed,
 		}}, act: true, reason: "refreshed by exec#p"},

@@ -3,6 +3,7 @@ package model
 import (
 	"maps"
 	"slices"
+	"strings"
 )
 
 // maxOwedValues limits Memory.OwedValues of a subscriber, because a tag that has failed usually never returns.
@@ -16,14 +17,18 @@ func (f *replayState) addOwedValues(refresh OwedRefresh) {
 	}
 }
 
-// dropOwedValues removes the refreshes that a record has delivered from Memory.OwedValues.
+// dropOwedValues removes the refreshes that a record has delivered from Memory.OwedValues. A record of 0.12 has no ValueSums, and
+// has delivered every refresh with a ValueSum of that release, which has several words.
 func (f *replayState) dropOwedValues(record *Record) {
-	if len(record.ValueSums) == 0 {
-		return
+	isDelivered := func(o OwedRefresh) bool {
+		return slices.Contains(record.ValueSums, o.ValueSum) || len(record.ValueSums) == 0 && strings.Contains(o.ValueSum, " ")
 	}
-	isDelivered := func(o OwedRefresh) bool { return slices.Contains(record.ValueSums, o.ValueSum) }
-	if f.owedValues[record.ID] = slices.DeleteFunc(slices.Clone(f.owedValues[record.ID]), isDelivered); len(f.owedValues[record.ID]) == 0 {
-		delete(f.owedValues, record.ID)
+	for _, id := range []string{record.ID, record.Alias} {
+		if rest := slices.DeleteFunc(slices.Clone(f.owedValues[id]), isDelivered); len(rest) > 0 {
+			f.owedValues[id] = rest
+		} else {
+			delete(f.owedValues, id)
+		}
 	}
 }
 

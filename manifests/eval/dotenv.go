@@ -198,6 +198,22 @@ func joinPath(dir, path string) string {
 	return filepath.Join(dir, path)
 }
 
+// warnOfSetting warns, also under --quiet, if a file has SETTLE_VAR_NAME for a variable whose default does not read it.
+func (e *Env) warnOfSetting(v parse.DotenvVariable) {
+	name, isSetting := strings.CutPrefix(v.Name, "SETTLE_VAR_")
+	if !isSetting {
+		return
+	}
+	declared := e.findSettable(name)
+	if declared == nil || declared.fallback != nil && strings.Contains(declared.fallback.Value, "env."+v.Name) {
+		return
+	}
+	problem := entry.Subject{Property: "dotenv"}.Problem(v.Pos,
+		v.Name+" sets no variable here, because settle takes no settings from this file", "give "+name+" the default ${env."+v.Name+"}")
+	problem.IsAlert = true
+	e.sink.Warn(problem)
+}
+
 // setDotenv adds a variable to a list. It refuses to change a variable that has selected an earlier file, because the
 // commands would get the name of one stage together with the settings of another.
 func (e *Env) setDotenv(list *dotenvList, v parse.DotenvVariable) {
@@ -207,10 +223,7 @@ func (e *Env) setDotenv(list *dotenvList, v parse.DotenvVariable) {
 		e.sink.Refuse(subject.Problem(v.Pos, v.Name+" is set too late: an earlier path or the hierarchy has already used it",
 			"list this file earlier under dotenv"))
 	}
-	if name, isVariable := strings.CutPrefix(v.Name, "SETTLE_VAR_"); isVariable && e.findSettable(name) != nil {
-		e.sink.Warn(subject.Problem(v.Pos, v.Name+" sets no variable here, because settle takes no settings from this file",
-			"give "+name+" the default ${env."+v.Name+"}"))
-	}
+	e.warnOfSetting(v)
 	if slices.Contains(e.dotenv.secrets, v.Name) {
 		e.hidden.All = append(e.hidden.All, v.Value)
 	}

@@ -38,6 +38,14 @@ func TestFindJob(t *testing.T) {
 	}{
 		{"GitHub", github, manifest, found},
 		{"GitLab", gitlab, manifest, Job{Project: "https://git.example.org/acme/site", File: found.File, Dir: dir}},
+		{"Buildkite, with a token in the repository's URL", environment{
+			"BUILDKITE": "true", "BUILDKITE_REPO": "https://ci:token@git.example.org/site.git",
+			"BUILDKITE_PIPELINE_SLUG": "deploy", "BUILDKITE_BUILD_CHECKOUT_PATH": dir,
+		}, manifest, Job{Project: "https://git.example.org/site.git/deploy", File: found.File, Dir: dir}},
+		{"Jenkins", environment{"JENKINS_URL": "https://ci.example.org/", "JOB_NAME": "site", "WORKSPACE": dir},
+			manifest, Job{Project: "https://ci.example.org/site", File: found.File, Dir: dir}},
+		{"Jenkins without a URL", environment{"JENKINS_HOME": "/jenkins", "JOB_NAME": "site", "WORKSPACE": dir},
+			manifest, Job{Project: "/jenkins/site", File: found.File, Dir: dir}},
 		{"a relative path", github, "deploy/settle.yaml", found},
 		{"the manifest is reached through a symlink", github, link + "/deploy/settle.yaml", found},
 		{"the workspace is a symlink", with(github, "GITHUB_WORKSPACE", link), manifest, found},

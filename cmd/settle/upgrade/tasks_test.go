@@ -59,6 +59,8 @@ func TestTheOpenUndoRecordOfATaskIsContinued(t *testing.T) {
 		s.wantOutput("cat tasks/app.conf tasks/loaded", "443\n8080\n")
 		// An open record is continued for only one day, and the recording is older.
 		s.run(0, `sed -Ei 's/("run":")[0-9T]+Z/\1'"$(date -u +%Y%m%dT%H%M%SZ)/" state/tasks-open/undo/*.open/log`)
+		s.wantMention(65, "settle apply tasks/open.yaml --var port=443", "exec#reload: it has no undo")
+		s.run(0, "sed -i 's/refreshonly: true/&, pins: exec#configure/' tasks/open.yaml") // the upgrade step, for the same result
 		s.run(1, "settle apply tasks/open.yaml --var port=443")
 		s.run(0, "settle undo --yes --force tasks/open.yaml") // the task and the apply count as one run
 		s.wantOutput("cat tasks/app.conf", "8080\n")

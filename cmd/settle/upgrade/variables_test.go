@@ -22,12 +22,13 @@ func TestARefreshThatIsOwedUnderVariablesIsDeliveredOnce(t *testing.T) {
 	})
 }
 
-func TestARefreshThatIsOwedUnderVariablesGoesToNoOtherEnvironment(t *testing.T) {
-	const apply = "settle apply owed-var/settle.yaml --var database=" + recordedURL + " --var stage="
+func TestARefreshThatIsOwedUnderVariablesOutlastsAnotherEnvironment(t *testing.T) {
+	const apply = "settle apply --detailed-exitcode owed-var/settle.yaml --var database=" + recordedURL + " --var stage="
 	eachReleaseWith(t, "owed-var", func(s site) {
-		s.run(64, apply+"staging")
+		s.run(2, apply+"staging")
+		s.run(2, apply+"production")
 		s.run(0, apply+"production")
-		s.wantOutput("cat owed-var/log", "production "+recordedURL+"\n")
+		s.wantOutput("cat owed-var/log", "staging "+recordedURL+"\nproduction "+recordedURL+"\n")
 	})
 }
 
