@@ -99,7 +99,7 @@ runs:
           fi
         done
     - if: steps.get.outputs.from == 'source'
-      uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
+      uses: actions/setup-go@d8cbb8045d7f43706b9177cceb36c1f91a6644d5 # v7.1.0
       with:
         go-version: ${{ steps.go.outputs.version }}
         check-latest: true # the newest patch
@@ -134,14 +134,14 @@ runs:
         printf %s "$STATE_KEY" >"$last"
     - id: restore
       if: inputs.state-key != ''
-      uses: actions/cache/restore@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
+      uses: actions/cache/restore@55cc8345863c7cc4c66a329aec7e433d2d1c52a9 # v6.1.0
       with:
         path: .settle-state
         key: ${{ steps.state.outputs.key }}
         restore-keys: ${{ steps.state.outputs.prefix }}
     - id: older # version 0.1 saved settle-KEY-RUN-ATTEMPT; a digit after the key leaves most longer keys out
       if: inputs.state-key != '' && steps.restore.outputs.cache-matched-key == ''
-      uses: actions/cache/restore@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
+      uses: actions/cache/restore@55cc8345863c7cc4c66a329aec7e433d2d1c52a9 # v6.1.0
       with:
         path: .settle-state
         key: settle-${{ inputs.state-key }}-${{ github.run_id }}-${{ github.run_attempt }}
@@ -177,7 +177,7 @@ runs:
           echo "key=settle.plan.$STATE_KEY.$(cksum <"$PLAN" | awk '{ print $1 "." $2 }')" >>"$GITHUB_OUTPUT"
         fi
     - if: steps.wanted.outputs.key != ''
-      uses: actions/cache/restore@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
+      uses: actions/cache/restore@55cc8345863c7cc4c66a329aec7e433d2d1c52a9 # v6.1.0
       with:
         path: .settle-state/.key
         key: ${{ steps.wanted.outputs.key }}
@@ -221,7 +221,7 @@ runs:
         cp -pR "$dir" .settle-state
         for journal in .settle-state/*/journal; do echo "$KEY" >"${journal%/*}/outdated"; done
     - if: steps.move.outputs.copy != ''
-      uses: actions/cache/save@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
+      uses: actions/cache/save@55cc8345863c7cc4c66a329aec7e433d2d1c52a9 # v6.1.0
       with:
         path: .settle-state
         key: ${{ steps.move.outputs.copy }}
@@ -230,7 +230,7 @@ runs:
       run: chmod -R u+w .settle-state && rm -rf .settle-state # a backup can have read-only directories
     - id: lookup # a failed save only warns
       if: steps.move.outputs.copy != ''
-      uses: actions/cache/restore@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
+      uses: actions/cache/restore@55cc8345863c7cc4c66a329aec7e433d2d1c52a9 # v6.1.0
       with:
         path: .settle-state
         key: ${{ steps.move.outputs.copy }}
@@ -282,7 +282,7 @@ runs:
           mv "$STATE" .
         fi
     - if: always() && steps.back.outcome == 'success' && inputs.command == 'apply'
-      uses: actions/cache/save@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
+      uses: actions/cache/save@55cc8345863c7cc4c66a329aec7e433d2d1c52a9 # v6.1.0
       with:
         path: .settle-state
         key: ${{ steps.state.outputs.key }}
@@ -297,7 +297,7 @@ runs:
           echo "key=settle.plan.$STATE_KEY.$(cksum <"$PLAN" | awk '{ print $1 "." $2 }')" >>"$GITHUB_OUTPUT"
         fi
     - if: always() && steps.planned.outputs.key != ''
-      uses: actions/cache/save@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
+      uses: actions/cache/save@55cc8345863c7cc4c66a329aec7e433d2d1c52a9 # v6.1.0
       with:
         path: .settle-state/.key
         key: ${{ steps.planned.outputs.key }}

@@ -15,7 +15,7 @@ jobs:
         with: {fetch-depth: 0}
       - uses: settle-cm/settle@main
         with: {command: plan, plan: plan.json}
-      - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
+      - uses: actions/upload-artifact@cf430e030ddbb5b0abf93d22962f4752f3646cd9 # v7.0.2
         with: {name: plan, path: plan.json}
   apply:
     if: github.event.pull_request.merged && !github.event.pull_request.head.repo.fork

@@ -46,7 +46,7 @@ jobs:
       - uses: settle-cm/settle@main
         with: {command: apply, as-root: true, stream: true, args: --report html=settle.html --report junit=settle.xml}
       - if: always()
-        uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
+        uses: actions/upload-artifact@cf430e030ddbb5b0abf93d22962f4752f3646cd9 # v7.0.2
         with:
           name: settle
           path: |
