@@ -242,13 +242,14 @@ runs:
         echo "::warning::could not confirm that the state is in the cache, so the next job could lose a refresh. If this repeats, use a trigger that may write the cache, such as push"
     - id: settle
       shell: bash
-      env: # not written into the script, where a title or a branch could become part of it
-        COMMAND: ${{ inputs.command }}
-        MANIFEST: ${{ inputs.manifest }}
-        ARGS: ${{ inputs.args }}
-        PLAN: ${{ inputs.plan }}
-        STATE_KEY: ${{ inputs.state-key }}
-        SETTLE_ACTION_STREAM: ${{ inputs.stream }} # commands inherit these variables, and a job may have its own STREAM
+      # The inputs are not written into the script, where a title or a branch could become part of it.
+      # Commands inherit the job's variables, such as ARGS, so each name that this step sets begins with SETTLE_.
+      env:
+        SETTLE_ACTION_COMMAND: ${{ inputs.command }}
+        SETTLE_ACTION_MANIFEST: ${{ inputs.manifest }}
+        SETTLE_ACTION_ARGS: ${{ inputs.args }}
+        SETTLE_ACTION_PLAN: ${{ inputs.plan }}
+        SETTLE_ACTION_STREAM: ${{ inputs.stream }}
         SETTLE_ACTION_AS_ROOT: ${{ inputs.as-root }}
         SETTLE_ACTION_STATE: ${{ steps.move.outputs.dir }}
       run: |
@@ -256,19 +257,24 @@ runs:
         if [ -n "$SETTLE_ACTION_STREAM" ]; then # not a flag, which releases before 0.8 would refuse
           export SETTLE_STREAM=$SETTLE_ACTION_STREAM
         fi
-        if [ -n "$STATE_KEY" ]; then # GitHub removes a cache that is not used for a week
+        if [ -n "$SETTLE_ACTION_STATE" ]; then # GitHub removes a cache that is not used for a week
           export SETTLE_STATE_DIR=$SETTLE_ACTION_STATE SETTLE_ON_MISSING_STATE=${SETTLE_ON_MISSING_STATE:-refresh}
-          if [[ "$ARGS $PLAN" == *.settle-state* ]]; then # a flag such as --state-dir needs the state in the checkout
+          # A flag such as --state-dir needs the state in the checkout.
+          if [[ "$SETTLE_ACTION_ARGS $SETTLE_ACTION_PLAN" == *.settle-state* ]]; then
             if [ -e "$SETTLE_STATE_DIR" ]; then mv "$SETTLE_STATE_DIR" .; fi
             SETTLE_STATE_DIR=$PWD/.settle-state
           fi
         fi
-        set -- settle
-        if [ "$SETTLE_ACTION_AS_ROOT" = true ]; then set -- "$GITHUB_ACTION_PATH/.packaging/as-root" settle; fi
-        if [ "$COMMAND" = plan ]; then saved=--out; else saved=--plan; fi
+        case $SETTLE_ACTION_COMMAND in
+        plan) set -- ${SETTLE_ACTION_PLAN:+"--out=$SETTLE_ACTION_PLAN"} ;;
+        *) set -- ${SETTLE_ACTION_PLAN:+"--plan=$SETTLE_ACTION_PLAN"} ;;
+        esac
+        set -- "$@" $SETTLE_ACTION_ARGS $SETTLE_ACTION_MANIFEST
+        set -- settle "$SETTLE_ACTION_COMMAND" "$@"
+        if [ "$SETTLE_ACTION_AS_ROOT" = true ]; then set -- "$GITHUB_ACTION_PATH/.packaging/as-root" "$@"; fi
         # A runner that cancels the job sends its signals only to the step's process, so settle replaces the shell.
         # The runner reads stdout and stderr separately. As one stream, the lines of the log keep their order.
-        exec "$@" "$COMMAND" ${PLAN:+"$saved=$PLAN"} $ARGS $MANIFEST 2>&1
+        exec "$@" 2>&1
     - id: back
       if: always() && steps.move.outputs.dir != ''
       shell: bash

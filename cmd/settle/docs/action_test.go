@@ -77,6 +77,16 @@ func writeFile(t *testing.T, dir, name, text string) {
 	}
 }
 
+// mustRun returns the log of a step, and stops the test if the step fails.
+func mustRun(t *testing.T, step *exec.Cmd) string {
+	t.Helper()
+	log, err := step.CombinedOutput()
+	if err != nil {
+		t.Fatalf("%v:\n%s", err, log)
+	}
+	return string(log)
+}
+
 // GitHub cancels a job by sending INT to the step's process alone. act cannot imitate that.
 func TestCancelledActionStopsCommandsAndWritesReports(t *testing.T) {
 	step := actionStep(t, "settle", map[string]string{"inputs.args": "--report junit=settle.xml"})
@@ -143,6 +153,26 @@ func TestActionPassesStreamAsAVariable(t *testing.T) {
 				t.Errorf("SETTLE_STREAM is %q, want %q", got, tt.want)
 			}
 		})
+	}
+}
+
+func TestActionKeepsTheVariablesOfTheJob(t *testing.T) {
+	names := []string{"COMMAND", "MANIFEST", "ARGS", "PLAN", "STATE_KEY", "STATE", "STREAM", "AS_ROOT", "saved"}
+	step := actionStep(t, "settle", map[string]string{"inputs.args": "--strict", "inputs.state-key": "site"})
+	var job []string
+	for _, name := range names {
+		job = append(job, name+"=job")
+	}
+	step.Env = append(job, step.Env...) // as on a runner, the step's variables override the job's
+	writeFile(t, step.Dir, "settle.yaml", `- exec: {name: a, provider: shell, command: "env >got"}`)
+	if log := mustRun(t, step); strings.Contains(log, "SETTLE_ACTION_") {
+		t.Errorf("settle reports a variable of the action:\n%s", log)
+	}
+	got := strings.Split(readFile(t, step.Dir, "got"), "\n")
+	for _, pair := range job {
+		if !slices.Contains(got, pair) {
+			t.Errorf("the command's environment lacks %s", pair)
+		}
 	}
 }
 
