@@ -17,13 +17,13 @@ inputs:
       checksum in the release's SHA256SUMS
     default: ""
   command:
-    description: apply, plan or validate
+    description: apply, plan, validate, task or undo. undo runs without a confirmation
     default: apply
   manifest:
-    description: the manifest, or several, separated by spaces
+    description: the manifest, or several, separated by spaces. task and undo take one
     default: settle.yaml
   args:
-    description: more flags, separated by spaces, such as --report html=settle.html
+    description: more flags, separated by spaces, such as --report html=settle.html. For task, also the names and their values
     default: ""
   plan:
     description: >-
@@ -32,9 +32,10 @@ inputs:
     default: ""
   state-key:
     description: >-
-      keep the state of applies in the cache under this name, also after a failure. For runners that are discarded after
-      the job; a machine that settle manages keeps its state itself. Without a cache, every subscriber is refreshed once,
-      unless the manifest sets on_missing_state. Pull requests can read the cache, so settle keeps secrets out of the state
+      keep the state in the cache under this name. Every command except plan and validate saves it, also after a failure.
+      For runners that are discarded after the job; a machine that settle manages keeps its state itself. Without a cache,
+      reloads and subscribers of files run once more, unless the manifest sets on_missing_state. Pull requests can read
+      the cache, so settle keeps secrets out of the state
     default: ""
   stream:
     description: >-
@@ -201,7 +202,9 @@ runs:
         # The state is current only if this branch saved it, or this attempt of a tag's job: tags deploy in any order.
         ref=$GITHUB_REF
         if [ "$GITHUB_REF_TYPE" = tag ]; then ref=$GITHUB_REF@$GITHUB_RUN_ID-$GITHUB_RUN_ATTEMPT; fi
-        if [ "$COMMAND" != apply ] || [ -n "$PLAN" ]; then # the plan of a pull request is for its base branch
+        case $COMMAND in plan | validate) saves=false ;; *) saves=true ;; esac
+        echo "saves=$saves" >>"$GITHUB_OUTPUT"
+        if [ "$saves" = false ] || [ -n "$PLAN" ]; then # the plan of a pull request is for its base branch
           if [ -n "$GITHUB_BASE_REF" ]; then ref=refs/heads/$GITHUB_BASE_REF; fi
         fi
         if [ "$DEFAULT" = refs/heads/ ]; then DEFAULT=$GITHUB_REF; fi # a schedule names no branch, and runs on the default
@@ -212,7 +215,7 @@ runs:
             grep -qsF "saved by $saver" "${journal%/*}/outdated" || echo "saved by $saver" >>"${journal%/*}/outdated"
           done
         fi
-        if [ "$COMMAND" != apply ]; then exit 0; fi
+        if [ "$saves" = false ]; then exit 0; fi
         if [ ! -e "$dir" ]; then mkdir "$dir" && echo '*' >"$dir/.gitignore"; fi # as settle creates it
         echo "$ref" >"$dir/.ref"
         if [ $# = 0 ]; then exit 0; fi
@@ -269,7 +272,14 @@ runs:
         plan) set -- ${SETTLE_ACTION_PLAN:+"--out=$SETTLE_ACTION_PLAN"} ;;
         *) set -- ${SETTLE_ACTION_PLAN:+"--plan=$SETTLE_ACTION_PLAN"} ;;
         esac
-        set -- "$@" $SETTLE_ACTION_ARGS $SETTLE_ACTION_MANIFEST
+        if [ "$SETTLE_ACTION_COMMAND" = undo ] && [[ $SETTLE_ACTION_ARGS != *--dry-run* ]]; then
+          set -- "$@" --yes # nobody can answer a prompt in a job
+        fi
+        if [ "$SETTLE_ACTION_COMMAND" = task ]; then # --file comes first, because the words after -- go to the task
+          set -- "$@" ${SETTLE_ACTION_MANIFEST:+"--file=$SETTLE_ACTION_MANIFEST"} $SETTLE_ACTION_ARGS
+        else
+          set -- "$@" $SETTLE_ACTION_ARGS $SETTLE_ACTION_MANIFEST
+        fi
         set -- settle "$SETTLE_ACTION_COMMAND" "$@"
         if [ "$SETTLE_ACTION_AS_ROOT" = true ]; then set -- "$GITHUB_ACTION_PATH/.packaging/as-root" "$@"; fi
         # A runner that cancels the job sends its signals only to the step's process, so settle replaces the shell.
@@ -287,7 +297,7 @@ runs:
         else
           mv "$STATE" .
         fi
-    - if: always() && steps.back.outcome == 'success' && inputs.command == 'apply'
+    - if: always() && steps.back.outcome == 'success' && steps.move.outputs.saves == 'true'
       uses: actions/cache/save@55cc8345863c7cc4c66a329aec7e433d2d1c52a9 # v6.1.0
       with:
         path: .settle-state

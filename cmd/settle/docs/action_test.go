@@ -195,6 +195,8 @@ func TestActionMarksTheStateOfAnotherRefAsOutdated(t *testing.T) {
 		{"a tag's repeated job", "apply", tag, "refs/tags/v2@7-1", "refs/tags/v2@7-1", "refs/tags/v2@7-2"},
 		{"the plan of a pull request", "plan", pull, "refs/heads/main", "", "refs/heads/main"},
 		{"the apply of that plan", "apply", pull + " PLAN=plan.json", "refs/heads/main", "", "refs/heads/main"},
+		{"an undo on a branch", "undo", topic, "refs/heads/main", "refs/heads/main", "refs/heads/topic"},
+		{"a task of a pull request", "task", pull, "refs/heads/main", "refs/heads/main", "refs/pull/1/merge"},
 		{"another apply of a pull request", "apply", pull, "refs/heads/main", "refs/heads/main", "refs/pull/1/merge"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {

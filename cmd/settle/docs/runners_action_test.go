@@ -23,6 +23,7 @@ var actionTests = map[string]func(*testing.T, *project){
 	"killed job":                  testKilledJobLosesNoRefresh,
 	"cancelled job":               testCancelledJobSavesItsState,
 	"read-only cache":             testFailedSaveIsReported,
+	"task":                        testTaskSavesItsState,
 	"published checkout":          testStateIsOutsideTheCheckout,
 	"flag names the state":        testFlagKeepsStateInTheCheckout,
 	"cache of 0.8":                testCacheOfAnEarlierRelease,

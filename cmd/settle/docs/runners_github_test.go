@@ -69,6 +69,8 @@ func chooseWorkflowTest(text string) func(*testing.T, *project, string) {
 		return testCacheWithoutAction
 	case strings.Contains(text, "run: settle task"):
 		return testTaskWorkflow
+	case strings.Contains(text, "command: undo"):
+		return testUndoWorkflow
 	}
 	return testPushApplies
 }
@@ -118,6 +120,30 @@ func testTaskStreams(t *testing.T, p *project, workflow string) {
 	p.check(r, "the output in a pipe", `test "$(cat piped)" = HELLO`)
 	p.check(r, "an exact archive", "cmp got.tar want.tar")
 	p.check(r, "the runner to obey no command", `test "$(cat injected)" = '[]'`)
+}
+
+// releaseManifest has a guard that tests the target, so only a hold keeps a later job from deploying an undone release.
+const releaseManifest = `name: site
+resources:
+  - exec:
+      - deploy:
+          provider: shell
+          command: cp /srv/target/version /srv/target/previous; cp version /srv/target
+          unless: cmp version /srv/target/version
+          undo: cp /srv/target/previous /srv/target/version
+`
+
+func testUndoWorkflow(t *testing.T, p *project, workflow string) {
+	t.Helper()
+	p.commit("settle.yaml", releaseManifest)
+	p.commit("version", "bad\n")
+	p.shell("echo good >/srv/target/version")
+	p.check(p.apply().mustPass(), "the deployment", "grep -x bad version")
+	r := p.act(workflow, event{"workflow_dispatch", push.payload}).mustPass()
+	p.check(r, "the rollback", "grep -x good version")
+	r = p.apply()
+	r.mustFail("held")
+	p.check(r, "the next job to deploy nothing", "grep -x good version")
 }
 
 // testPushApplies is the test for each workflow that has no test of its own.

@@ -106,3 +106,19 @@ func testCacheOfAnEarlierRelease(t *testing.T, p *project) {
 		p.check(r, "each owed refresh once", `test "$(xargs </mnt/owed.log)" = "reloaded announced"`)
 	}
 }
+
+// copyManifest deploys the file version whenever the state has no digest of it, or another digest.
+const copyManifest = `name: site
+resources:
+  - exec: [deploy: {provider: shell, command: cp version /srv/target; echo >>/srv/target/reloads, inputs: version}]
+`
+
+func testTaskSavesItsState(t *testing.T, p *project) {
+	t.Helper()
+	p.commit("site.yaml", copyManifest)
+	p.commit("version", "v1\n")
+	task := settleStep("command: task, state-key: site, manifest: site.yaml, args: deploy") + "  id: task\n"
+	r := p.job(push, task, "- run: test ${{ steps.task.outputs.changed }} = 1\n").mustPass()
+	p.checkReloads(r, 1)
+	p.checkReloads(p.job(push, task).mustPass(), 0)
+}
