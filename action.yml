@@ -238,11 +238,22 @@ runs:
         path: .settle-state
         key: ${{ steps.move.outputs.copy }}
         lookup-only: true
-    - if: steps.move.outputs.copy != '' && steps.lookup.outputs.cache-matched-key == ''
+    # If this job cannot save, earlier jobs may have failed to save too, so the restored state may lack their applies.
+    # It is no error, because a saved cache can take minutes to appear.
+    - id: unconfirmed
+      if: steps.move.outputs.copy != '' && steps.lookup.outputs.cache-matched-key == ''
       shell: bash
+      env:
+        PLAN: ${{ inputs.plan }}
+        STATE: ${{ steps.move.outputs.dir }}
       run: |
-        # No error, because some triggers get a read-only cache, and a saved cache can take minutes to appear.
-        echo "::warning::could not confirm that the state is in the cache, so the next job could lose a refresh. If this repeats, use a trigger that may write the cache, such as push"
+        effect="the next job could lose a refresh or a hold"
+        if [ -z "$PLAN" ]; then # a new mark would make settle refuse the saved plan
+          umask 077
+          for journal in "$STATE"/*/journal; do echo unconfirmed >>"${journal%/*}/outdated"; done
+          effect="it counts as outdated: by default, reloads, subscribers of files and commands with inputs run once more, and $effect"
+        fi
+        echo "::warning::could not confirm that the state is in the cache, so $effect. If this repeats, the cache is read-only: give the job cache-mode: write"
     - id: settle
       shell: bash
       # The inputs are not written into the script, where a title or a branch could become part of it.
@@ -291,17 +302,31 @@ runs:
       env:
         STATE: ${{ steps.move.outputs.dir }}
       run: |
-        [ -e "$STATE" ] || exit 0
-        if [ -e .settle-state ]; then # a command has created it
+        if [ -e "$STATE" ] && [ -e .settle-state ]; then # a command has created it
           cp -pR "$STATE" .
-        else
+        elif [ -e "$STATE" ]; then
           mv "$STATE" .
         fi
+        # The mark "unconfirmed" is only for this job: if the next job restores this state, the save has worked.
+        for mark in .settle-state/*/outdated; do
+          if [ "$(cat "$mark" 2>/dev/null)" = unconfirmed ]; then rm "$mark"; fi
+        done
     - if: always() && steps.back.outcome == 'success' && steps.move.outputs.saves == 'true'
       uses: actions/cache/save@55cc8345863c7cc4c66a329aec7e433d2d1c52a9 # v6.1.0
       with:
         path: .settle-state
         key: ${{ steps.state.outputs.key }}
+    - id: first # without an earlier state there was no copy, so nothing has tested the cache yet
+      if: always() && steps.back.outcome == 'success' && steps.move.outputs.saves == 'true' && steps.move.outputs.copy == ''
+      uses: actions/cache/restore@55cc8345863c7cc4c66a329aec7e433d2d1c52a9 # v6.1.0
+      with:
+        path: .settle-state
+        key: ${{ steps.state.outputs.key }}
+        lookup-only: true
+    - if: always() && steps.first.outcome == 'success' && steps.first.outputs.cache-matched-key == ''
+      shell: bash
+      run: |
+        echo "::warning::could not confirm that the state is in the cache, so the next job could start without a state: by default, reloads, subscribers of files and commands with inputs then run once more. If this repeats, the cache is read-only: give the job cache-mode: write"
     - id: planned # also after a failure, because --detailed-exitcode makes a plan with changes exit 2
       if: always() && steps.state.outputs.key != '' && inputs.command == 'plan'
       shell: bash

@@ -4,6 +4,7 @@ package docs
 
 import (
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 )
@@ -63,15 +64,66 @@ func testCancelledJobSavesItsState(t *testing.T, p *project) {
 	p.checkReloads(p.job(push, settleStep("state-key: site, args: --refresh exec#upload")).mustPass(), 1)
 }
 
+// checkCacheWarnings fails the test unless the log has this many warnings of an unconfirmed save.
+func (r pipeline) checkCacheWarnings(want int) pipeline {
+	r.t.Helper()
+	if got := len(cacheWarning.FindAllString(r.log, -1)); got != want {
+		r.t.Errorf("the job has %d warnings about the cache, want %d:\n%s", got, want, r.log)
+	}
+	return r
+}
+
+// cacheWarning matches a warning in act's log. It does not match the script that prints the warning, which act logs too.
+var cacheWarning = regexp.MustCompile(`[^"]::warning::could not confirm that the state is in the cache.*cache-mode: write`)
+
 func testFailedSaveIsReported(t *testing.T, p *project) {
 	t.Helper()
-	p.checkReloads(p.apply().mustPass(), 1)
+	p.checkReloads(p.apply().mustPass().checkCacheWarnings(0), 1)
 	p.shell("touch /srv/ci/read-only; rm /srv/target/app.conf")
-	r := p.apply().mustPass()
-	if !strings.Contains(r.log, "could not confirm that the state is in the cache") {
-		t.Errorf("the job has no warning:\n%s", r.log)
-	}
-	p.checkReloads(r, 1)
+	p.checkReloads(p.apply().mustPass().checkCacheWarnings(1), 1)
+}
+
+func testFailedFirstSaveIsReported(t *testing.T, p *project) {
+	t.Helper()
+	p.shell("touch /srv/ci/read-only")
+	p.apply().mustPass().checkCacheWarnings(1)
+}
+
+// deployThenDenySaves deploys v1, makes the cache read-only, and commits v2.
+func (p *project) deployThenDenySaves() {
+	p.t.Helper()
+	p.commit("settle.yaml", copyManifest)
+	p.commit("version", "v1\n")
+	p.apply().mustPass()
+	p.shell("touch /srv/ci/read-only")
+	p.commit("version", "v2\n")
+}
+
+// The cache keeps the digest of v1 while v2 is live.
+func testReadOnlyCacheSkipsNoRevert(t *testing.T, p *project) {
+	t.Helper()
+	p.deployThenDenySaves()
+	p.check(p.apply().mustPass(), "the deployment", "grep -x v2 version")
+	p.commit("version", "v1\n")
+	p.check(p.apply().mustPass(), "the revert", "grep -x v1 version")
+}
+
+func testReadOnlyCacheKeepsSavedPlan(t *testing.T, p *project) {
+	t.Helper()
+	p.deployThenDenySaves()
+	p.savePlan(push, "plan")
+	p.check(p.applyPlan("plan").mustPass().checkCacheWarnings(1), "the deployment", "grep -x v2 version")
+}
+
+// The refused job saves its state. If that state kept the mark, all later jobs would be refused too.
+func testSlowCacheAffectsOneJob(t *testing.T, p *project) {
+	t.Helper()
+	p.checkReloads(p.apply().mustPass(), 1)
+	p.commit("settle.yaml", "on_missing_state: fail\n"+siteManifest)
+	p.shell("touch /srv/ci/slow")
+	p.apply().mustFail(outdatedNote)
+	p.shell("rm /srv/ci/slow")
+	p.checkReloads(p.apply().mustPass().checkCacheWarnings(0), 0)
 }
 
 func testStateIsOutsideTheCheckout(t *testing.T, p *project) {

@@ -21,6 +21,7 @@ runs:
         CACHE_KEYS: ${{ inputs.key }} ${{ inputs.restore-keys }}
         LOOKUP_ONLY: ${{ inputs.lookup-only }}
       run: |
+        if [ "$LOOKUP_ONLY" = true ] && [ -e /srv/ci/slow ]; then exit 0; fi # the new cache has not appeared yet
         for ref in "$GITHUB_REF" refs/heads/main; do
           for prefix in $CACHE_KEYS; do
             entry=$(grep -lsF "$ref $CACHE_PATH $prefix" /srv/ci/caches/*.entry | tail -n 1) || continue
