@@ -11,7 +11,7 @@ import (
 func TestActionRunsTasks(t *testing.T) {
 	const tasks = `resources:
   - exec:
-      - greet: {command: echo hello}
+      - greet: {command: echo hello, arguments: []}
       - unnamed: {command: "false"}
 `
 	for _, tt := range []struct{ name, file, manifest, args, want string }{

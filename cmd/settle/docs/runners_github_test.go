@@ -129,7 +129,7 @@ resources:
       - deploy:
           provider: shell
           command: cp /srv/target/version /srv/target/previous; cp version /srv/target
-          unless: cmp version /srv/target/version
+          unless: pwd >/srv/target/checkout; cmp version /srv/target/version
           undo: cp /srv/target/previous /srv/target/version
 `
 
@@ -139,6 +139,8 @@ func testUndoWorkflow(t *testing.T, p *project, workflow string) {
 	p.commit("version", "bad\n")
 	p.shell("echo good >/srv/target/version")
 	p.check(p.apply().mustPass(), "the deployment", "grep -x bad version")
+	// An undo command runs in the directory of the apply. GitHub's runners reuse that path, but act does not.
+	p.shell(`mkdir -p "$(cat /srv/target/checkout)"`)
 	r := p.act(workflow, event{"workflow_dispatch", push.payload}).mustPass()
 	p.check(r, "the rollback", "grep -x good version")
 	r = p.apply()

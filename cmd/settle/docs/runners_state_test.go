@@ -162,7 +162,8 @@ func testCacheOfAnEarlierRelease(t *testing.T, p *project) {
 // copyManifest deploys the file version whenever the state has no digest of it, or another digest.
 const copyManifest = `name: site
 resources:
-  - exec: [deploy: {provider: shell, command: cp version /srv/target; echo >>/srv/target/reloads, inputs: version}]
+  - exec:
+      - deploy: {provider: shell, command: cp version /srv/target; echo >>/srv/target/reloads, inputs: version, relocatable: true}
 `
 
 func testTaskSavesItsState(t *testing.T, p *project) {
