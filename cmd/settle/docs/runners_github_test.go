@@ -91,7 +91,7 @@ func testTaskWorkflow(t *testing.T, p *project, workflow string) {
 
 // streamTasks continues the manifest of tasks.md. The page that testTaskStreams adds looks like a workflow command.
 const streamTasks = `
-  pack: tar cf - pages
+  archive: tar cf - pages
   show: cat pages/commands.txt
 `
 
@@ -102,7 +102,7 @@ const streamSteps = `
           v=$(settle task -q test)
           echo "$v" >/srv/target/substituted
           settle task test | tr a-z A-Z >/srv/target/piped
-          settle task pack >/srv/target/got.tar
+          settle task archive >/srv/target/got.tar
           tar cf /srv/target/want.tar pages
         shell: bash
       - id: show
