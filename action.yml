@@ -17,13 +17,13 @@ inputs:
       checksum in the release's SHA256SUMS
     default: ""
   command:
-    description: apply, plan or validate
+    description: apply, plan, validate, task or undo. undo runs without a confirmation
     default: apply
   manifest:
-    description: the manifest, or several, separated by spaces
+    description: the manifest, or several, separated by spaces. task and undo take one
     default: settle.yaml
   args:
-    description: more flags, separated by spaces, such as --report html=settle.html
+    description: more flags, separated by spaces, such as --report html=settle.html. For task, also the names and their values
     default: ""
   plan:
     description: >-
@@ -32,9 +32,10 @@ inputs:
     default: ""
   state-key:
     description: >-
-      keep the state of applies in the cache under this name, also after a failure. For runners that are discarded after
-      the job; a machine that settle manages keeps its state itself. Without a cache, every subscriber is refreshed once,
-      unless the manifest sets on_missing_state. Pull requests can read the cache, so settle keeps secrets out of the state
+      keep the state in the cache under this name. Every command except plan and validate saves it, also after a failure.
+      For runners that are discarded after the job; a machine that settle manages keeps its state itself. Without a cache,
+      reloads and subscribers of files run once more, unless the manifest sets on_missing_state. Pull requests can read
+      the cache, so settle keeps secrets out of the state
     default: ""
   stream:
     description: >-
@@ -99,7 +100,7 @@ runs:
           fi
         done
     - if: steps.get.outputs.from == 'source'
-      uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
+      uses: actions/setup-go@d8cbb8045d7f43706b9177cceb36c1f91a6644d5 # v7.1.0
       with:
         go-version: ${{ steps.go.outputs.version }}
         check-latest: true # the newest patch
@@ -134,14 +135,14 @@ runs:
         printf %s "$STATE_KEY" >"$last"
     - id: restore
       if: inputs.state-key != ''
-      uses: actions/cache/restore@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
+      uses: actions/cache/restore@55cc8345863c7cc4c66a329aec7e433d2d1c52a9 # v6.1.0
       with:
         path: .settle-state
         key: ${{ steps.state.outputs.key }}
         restore-keys: ${{ steps.state.outputs.prefix }}
     - id: older # version 0.1 saved settle-KEY-RUN-ATTEMPT; a digit after the key leaves most longer keys out
       if: inputs.state-key != '' && steps.restore.outputs.cache-matched-key == ''
-      uses: actions/cache/restore@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
+      uses: actions/cache/restore@55cc8345863c7cc4c66a329aec7e433d2d1c52a9 # v6.1.0
       with:
         path: .settle-state
         key: settle-${{ inputs.state-key }}-${{ github.run_id }}-${{ github.run_attempt }}
@@ -177,7 +178,7 @@ runs:
           echo "key=settle.plan.$STATE_KEY.$(cksum <"$PLAN" | awk '{ print $1 "." $2 }')" >>"$GITHUB_OUTPUT"
         fi
     - if: steps.wanted.outputs.key != ''
-      uses: actions/cache/restore@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
+      uses: actions/cache/restore@55cc8345863c7cc4c66a329aec7e433d2d1c52a9 # v6.1.0
       with:
         path: .settle-state/.key
         key: ${{ steps.wanted.outputs.key }}
@@ -201,7 +202,9 @@ runs:
         # The state is current only if this branch saved it, or this attempt of a tag's job: tags deploy in any order.
         ref=$GITHUB_REF
         if [ "$GITHUB_REF_TYPE" = tag ]; then ref=$GITHUB_REF@$GITHUB_RUN_ID-$GITHUB_RUN_ATTEMPT; fi
-        if [ "$COMMAND" != apply ] || [ -n "$PLAN" ]; then # the plan of a pull request is for its base branch
+        case $COMMAND in plan | validate) saves=false ;; *) saves=true ;; esac
+        echo "saves=$saves" >>"$GITHUB_OUTPUT"
+        if [ "$saves" = false ] || [ -n "$PLAN" ]; then # the plan of a pull request is for its base branch
           if [ -n "$GITHUB_BASE_REF" ]; then ref=refs/heads/$GITHUB_BASE_REF; fi
         fi
         if [ "$DEFAULT" = refs/heads/ ]; then DEFAULT=$GITHUB_REF; fi # a schedule names no branch, and runs on the default
@@ -212,7 +215,7 @@ runs:
             grep -qsF "saved by $saver" "${journal%/*}/outdated" || echo "saved by $saver" >>"${journal%/*}/outdated"
           done
         fi
-        if [ "$COMMAND" != apply ]; then exit 0; fi
+        if [ "$saves" = false ]; then exit 0; fi
         if [ ! -e "$dir" ]; then mkdir "$dir" && echo '*' >"$dir/.gitignore"; fi # as settle creates it
         echo "$ref" >"$dir/.ref"
         if [ $# = 0 ]; then exit 0; fi
@@ -221,7 +224,7 @@ runs:
         cp -pR "$dir" .settle-state
         for journal in .settle-state/*/journal; do echo "$KEY" >"${journal%/*}/outdated"; done
     - if: steps.move.outputs.copy != ''
-      uses: actions/cache/save@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
+      uses: actions/cache/save@55cc8345863c7cc4c66a329aec7e433d2d1c52a9 # v6.1.0
       with:
         path: .settle-state
         key: ${{ steps.move.outputs.copy }}
@@ -230,25 +233,37 @@ runs:
       run: chmod -R u+w .settle-state && rm -rf .settle-state # a backup can have read-only directories
     - id: lookup # a failed save only warns
       if: steps.move.outputs.copy != ''
-      uses: actions/cache/restore@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
+      uses: actions/cache/restore@55cc8345863c7cc4c66a329aec7e433d2d1c52a9 # v6.1.0
       with:
         path: .settle-state
         key: ${{ steps.move.outputs.copy }}
         lookup-only: true
-    - if: steps.move.outputs.copy != '' && steps.lookup.outputs.cache-matched-key == ''
+    # If this job cannot save, earlier jobs may have failed to save too, so the restored state may lack their applies.
+    # It is no error, because a saved cache can take minutes to appear.
+    - id: unconfirmed
+      if: steps.move.outputs.copy != '' && steps.lookup.outputs.cache-matched-key == ''
       shell: bash
+      env:
+        PLAN: ${{ inputs.plan }}
+        STATE: ${{ steps.move.outputs.dir }}
       run: |
-        # No error, because some triggers get a read-only cache, and a saved cache can take minutes to appear.
-        echo "::warning::could not confirm that the state is in the cache, so the next job could lose a refresh. If this repeats, use a trigger that may write the cache, such as push"
+        effect="the next job could lose a refresh or a hold"
+        if [ -z "$PLAN" ]; then # a new mark would make settle refuse the saved plan
+          umask 077
+          for journal in "$STATE"/*/journal; do echo unconfirmed >>"${journal%/*}/outdated"; done
+          effect="it counts as outdated: by default, reloads, subscribers of files and commands with inputs run once more, and $effect"
+        fi
+        echo "::warning::could not confirm that the state is in the cache, so $effect. If this repeats, the cache is read-only: give the job cache-mode: write"
     - id: settle
       shell: bash
-      env: # not written into the script, where a title or a branch could become part of it
-        COMMAND: ${{ inputs.command }}
-        MANIFEST: ${{ inputs.manifest }}
-        ARGS: ${{ inputs.args }}
-        PLAN: ${{ inputs.plan }}
-        STATE_KEY: ${{ inputs.state-key }}
-        SETTLE_ACTION_STREAM: ${{ inputs.stream }} # commands inherit these variables, and a job may have its own STREAM
+      # The inputs are not written into the script, where a title or a branch could become part of it.
+      # Commands inherit the job's variables, such as ARGS, so each name that this step sets begins with SETTLE_.
+      env:
+        SETTLE_ACTION_COMMAND: ${{ inputs.command }}
+        SETTLE_ACTION_MANIFEST: ${{ inputs.manifest }}
+        SETTLE_ACTION_ARGS: ${{ inputs.args }}
+        SETTLE_ACTION_PLAN: ${{ inputs.plan }}
+        SETTLE_ACTION_STREAM: ${{ inputs.stream }}
         SETTLE_ACTION_AS_ROOT: ${{ inputs.as-root }}
         SETTLE_ACTION_STATE: ${{ steps.move.outputs.dir }}
       run: |
@@ -256,36 +271,62 @@ runs:
         if [ -n "$SETTLE_ACTION_STREAM" ]; then # not a flag, which releases before 0.8 would refuse
           export SETTLE_STREAM=$SETTLE_ACTION_STREAM
         fi
-        if [ -n "$STATE_KEY" ]; then # GitHub removes a cache that is not used for a week
+        if [ -n "$SETTLE_ACTION_STATE" ]; then # GitHub removes a cache that is not used for a week
           export SETTLE_STATE_DIR=$SETTLE_ACTION_STATE SETTLE_ON_MISSING_STATE=${SETTLE_ON_MISSING_STATE:-refresh}
-          if [[ "$ARGS $PLAN" == *.settle-state* ]]; then # a flag such as --state-dir needs the state in the checkout
+          # A flag such as --state-dir needs the state in the checkout.
+          if [[ "$SETTLE_ACTION_ARGS $SETTLE_ACTION_PLAN" == *.settle-state* ]]; then
             if [ -e "$SETTLE_STATE_DIR" ]; then mv "$SETTLE_STATE_DIR" .; fi
             SETTLE_STATE_DIR=$PWD/.settle-state
           fi
         fi
-        set -- settle
-        if [ "$SETTLE_ACTION_AS_ROOT" = true ]; then set -- "$GITHUB_ACTION_PATH/.packaging/as-root" settle; fi
-        if [ "$COMMAND" = plan ]; then saved=--out; else saved=--plan; fi
+        case $SETTLE_ACTION_COMMAND in
+        plan) set -- ${SETTLE_ACTION_PLAN:+"--out=$SETTLE_ACTION_PLAN"} ;;
+        *) set -- ${SETTLE_ACTION_PLAN:+"--plan=$SETTLE_ACTION_PLAN"} ;;
+        esac
+        if [ "$SETTLE_ACTION_COMMAND" = undo ] && [[ $SETTLE_ACTION_ARGS != *--dry-run* ]]; then
+          set -- "$@" --yes # nobody can answer a prompt in a job
+        fi
+        if [ "$SETTLE_ACTION_COMMAND" = task ]; then # --file comes first, because the words after -- go to the task
+          set -- "$@" ${SETTLE_ACTION_MANIFEST:+"--file=$SETTLE_ACTION_MANIFEST"} $SETTLE_ACTION_ARGS
+        else
+          set -- "$@" $SETTLE_ACTION_ARGS $SETTLE_ACTION_MANIFEST
+        fi
+        set -- settle "$SETTLE_ACTION_COMMAND" "$@"
+        if [ "$SETTLE_ACTION_AS_ROOT" = true ]; then set -- "$GITHUB_ACTION_PATH/.packaging/as-root" "$@"; fi
         # A runner that cancels the job sends its signals only to the step's process, so settle replaces the shell.
         # The runner reads stdout and stderr separately. As one stream, the lines of the log keep their order.
-        exec "$@" "$COMMAND" ${PLAN:+"$saved=$PLAN"} $ARGS $MANIFEST 2>&1
+        exec "$@" 2>&1
     - id: back
       if: always() && steps.move.outputs.dir != ''
       shell: bash
       env:
         STATE: ${{ steps.move.outputs.dir }}
       run: |
-        [ -e "$STATE" ] || exit 0
-        if [ -e .settle-state ]; then # a command has created it
+        if [ -e "$STATE" ] && [ -e .settle-state ]; then # a command has created it
           cp -pR "$STATE" .
-        else
+        elif [ -e "$STATE" ]; then
           mv "$STATE" .
         fi
-    - if: always() && steps.back.outcome == 'success' && inputs.command == 'apply'
-      uses: actions/cache/save@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
+        # The mark "unconfirmed" is only for this job: if the next job restores this state, the save has worked.
+        for mark in .settle-state/*/outdated; do
+          if [ "$(cat "$mark" 2>/dev/null)" = unconfirmed ]; then rm "$mark"; fi
+        done
+    - if: always() && steps.back.outcome == 'success' && steps.move.outputs.saves == 'true'
+      uses: actions/cache/save@55cc8345863c7cc4c66a329aec7e433d2d1c52a9 # v6.1.0
       with:
         path: .settle-state
         key: ${{ steps.state.outputs.key }}
+    - id: first # without an earlier state there was no copy, so nothing has tested the cache yet
+      if: always() && steps.back.outcome == 'success' && steps.move.outputs.saves == 'true' && steps.move.outputs.copy == ''
+      uses: actions/cache/restore@55cc8345863c7cc4c66a329aec7e433d2d1c52a9 # v6.1.0
+      with:
+        path: .settle-state
+        key: ${{ steps.state.outputs.key }}
+        lookup-only: true
+    - if: always() && steps.first.outcome == 'success' && steps.first.outputs.cache-matched-key == ''
+      shell: bash
+      run: |
+        echo "::warning::could not confirm that the state is in the cache, so the next job could start without a state: by default, reloads, subscribers of files and commands with inputs then run once more. If this repeats, the cache is read-only: give the job cache-mode: write"
     - id: planned # also after a failure, because --detailed-exitcode makes a plan with changes exit 2
       if: always() && steps.state.outputs.key != '' && inputs.command == 'plan'
       shell: bash
@@ -297,7 +338,7 @@ runs:
           echo "key=settle.plan.$STATE_KEY.$(cksum <"$PLAN" | awk '{ print $1 "." $2 }')" >>"$GITHUB_OUTPUT"
         fi
     - if: always() && steps.planned.outputs.key != ''
-      uses: actions/cache/save@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
+      uses: actions/cache/save@55cc8345863c7cc4c66a329aec7e433d2d1c52a9 # v6.1.0
       with:
         path: .settle-state/.key
         key: ${{ steps.planned.outputs.key }}

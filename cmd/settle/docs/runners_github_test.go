@@ -69,6 +69,8 @@ func chooseWorkflowTest(text string) func(*testing.T, *project, string) {
 		return testCacheWithoutAction
 	case strings.Contains(text, "run: settle task"):
 		return testTaskWorkflow
+	case strings.Contains(text, "command: undo"):
+		return testUndoWorkflow
 	}
 	return testPushApplies
 }
@@ -89,7 +91,7 @@ func testTaskWorkflow(t *testing.T, p *project, workflow string) {
 
 // streamTasks continues the manifest of tasks.md. The page that testTaskStreams adds looks like a workflow command.
 const streamTasks = `
-  pack: tar cf - pages
+  archive: tar cf - pages
   show: cat pages/commands.txt
 `
 
@@ -100,7 +102,7 @@ const streamSteps = `
           v=$(settle task -q test)
           echo "$v" >/srv/target/substituted
           settle task test | tr a-z A-Z >/srv/target/piped
-          settle task pack >/srv/target/got.tar
+          settle task archive >/srv/target/got.tar
           tar cf /srv/target/want.tar pages
         shell: bash
       - id: show
@@ -118,6 +120,32 @@ func testTaskStreams(t *testing.T, p *project, workflow string) {
 	p.check(r, "the output in a pipe", `test "$(cat piped)" = HELLO`)
 	p.check(r, "an exact archive", "cmp got.tar want.tar")
 	p.check(r, "the runner to obey no command", `test "$(cat injected)" = '[]'`)
+}
+
+// releaseManifest has a guard that tests the target, so only a hold keeps a later job from deploying an undone release.
+const releaseManifest = `name: site
+resources:
+  - exec:
+      - deploy:
+          provider: shell
+          command: cp /srv/target/version /srv/target/previous; cp version /srv/target
+          unless: pwd >/srv/target/checkout; cmp version /srv/target/version
+          undo: cp /srv/target/previous /srv/target/version
+`
+
+func testUndoWorkflow(t *testing.T, p *project, workflow string) {
+	t.Helper()
+	p.commit("settle.yaml", releaseManifest)
+	p.commit("version", "bad\n")
+	p.shell("echo good >/srv/target/version")
+	p.check(p.apply().mustPass(), "the deployment", "grep -x bad version")
+	// An undo command runs in the directory of the apply. GitHub's runners reuse that path, but act does not.
+	p.shell(`mkdir -p "$(cat /srv/target/checkout)"`)
+	r := p.act(workflow, event{"workflow_dispatch", push.payload}).mustPass()
+	p.check(r, "the rollback", "grep -x good version")
+	r = p.apply()
+	r.mustFail("held")
+	p.check(r, "the next job to deploy nothing", "grep -x good version")
 }
 
 // testPushApplies is the test for each workflow that has no test of its own.
