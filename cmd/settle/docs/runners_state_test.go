@@ -18,7 +18,7 @@ resources:
           provider: shell
           command: set +e; cp version /srv/target; cd /srv/target; if test -e accident; then mv accident happened; . ./happened; fi
           unless: cmp version /srv/target/version
-      - reload: {provider: shell, command: echo >>/srv/target/reloads, refreshonly: true, subscribe: exec#upload}
+      - reload: {provider: shell, command: echo >>/srv/target/reloads, refreshonly: true, subscribe: exec#upload, undo: again}
 `
 
 const outdatedNote = "the state may lack the last apply"
