@@ -65,10 +65,10 @@ type PendingRefresh struct {
 	By      []string      // ids of the publishers that changed in this run, in the order of Resource.Upstream
 	Assumed int           // how many of By have Result.IsAssumed
 	Owed    []OwedRefresh // refreshes that earlier runs have left pending
-	Waived  []WaivedGuard // for an opener: the guards that must not keep it from opening for a step's owed refresh
+	Waived  []WaivedGuard // for an opener: the guards that must not keep it from opening for a step's outstanding work
 }
 
-// WaivedGuard identifies a command under `onlyif` or `unless`, or the property `creates`, whose Command is "".
+// WaivedGuard identifies a guard by its property and its command, or the property `creates`, whose Command is "".
 type WaivedGuard struct{ Property, Command string }
 
 // Waives reports whether Check has to decide without the guard.

@@ -17,5 +17,5 @@ type BoundInput struct {
 	Key     string // identifies the command and the input, in any checkout
 	Digest  string
 	Change  string // the message for another Digest
-	IsUnset bool   // it is a variable that is not set
+	IsUnset bool   // it is a variable that is empty or not set
 }

@@ -17,11 +17,20 @@ func (f *replayState) addOwedValues(refresh OwedRefresh) {
 	}
 }
 
-// dropOwedValues removes the refreshes that a record has delivered from Memory.OwedValues. A record of 0.12 has no ValueSums, and
-// has delivered every refresh with a ValueSum of that release, which has several words.
+// FindSubscriberSum returns the digest of the subscriber's own variables if ValueSum is from 0.12, and otherwise "". Such a
+// ValueSum has three or four words, of which only the third can be compared with the values of a later run.
+func (o OwedRefresh) FindSubscriberSum() string {
+	if words := strings.Fields(o.ValueSum); len(words) > 2 {
+		return words[2]
+	}
+	return ""
+}
+
+// dropOwedValues removes the refreshes that a record has delivered from Memory.OwedValues. A record of 0.12 lacks Delivers, and
+// has delivered every refresh of that release.
 func (f *replayState) dropOwedValues(record *Record) {
 	isDelivered := func(o OwedRefresh) bool {
-		return slices.Contains(record.ValueSums, o.ValueSum) || len(record.ValueSums) == 0 && strings.Contains(o.ValueSum, " ")
+		return slices.Contains(record.Delivers, o.ValueSum) || record.Delivers == nil && o.FindSubscriberSum() != ""
 	}
 	for _, id := range []string{record.ID, record.Alias} {
 		if rest := slices.DeleteFunc(slices.Clone(f.owedValues[id]), isDelivered); len(rest) > 0 {

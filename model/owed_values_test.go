@@ -11,7 +11,7 @@ func TestOwedValuesAreLimitedAndSurviveACompaction(t *testing.T) {
 	for n := range maxOwedValues + 5 {
 		records = append(records,
 			Record{Kind: RecordOwed, ID: "s", By: "p", Run: "1", ValueSum: fmt.Sprint("sum", n)},
-			Record{Kind: RecordSettled, ID: "s", ValueSums: []string{"other"}})
+			Record{Kind: RecordSettled, ID: "s", Delivers: []string{"other"}})
 	}
 	memory := Replay(records)
 	owed := memory.OwedValues["s"]

@@ -8,67 +8,140 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// A deployment is a command whose `undo` is a command. A dependency or a subscriber without `undo` blocks its rollback. Only
-// the author knows whether such a command is a build, a reload or a migration, so the loader requires that statement.
+// A deployment is a command whose `undo` is a command. Its rollback depends on the commands around it. Only the author knows
+// whether such a command is a build, a reload or a migration, so the loader requires that statement.
 
-// refuseUnstatedUndo refuses each dependency and subscriber of a deployment that has neither `undo` nor `pins`, if a health
-// check may start a rollback.
+// refuseUnstatedUndo refuses each command that findDeployments relates to a deployment, and that has neither `undo` nor `pins`,
+// if a health check may start a rollback.
 func refuseUnstatedUndo(in entry.Entries, order []int, opts Options, sink *entry.Sink) {
 	rollsBack := func(c entry.Check) bool { return c.Undoes && !c.IsAlert() }
 	if sink.Count() > 0 || opts.NeverUndoes || !slices.ContainsFunc(in.Checks, rollsBack) {
 		return
 	}
 	isReported := map[model.Pos]bool{} // the items of a loop, and the calls of a task, share their declaration
-	for n, deployment := range findDeployments(in.Resources, order) {
+	for n, deployment := range findDeployments(in, order) {
 		r := &in.Resources[n]
 		if deployment == "" || !mayStateUndo(r) || !lacksUndo(r) || isReported[r.Pos] {
 			continue
 		}
 		isReported[r.Pos] = true
-		suggestion := "write undo: skip for a build or a test, undo: again for a reload, or undo: COMMAND to take it back; " +
+		suggestion := "write undo: skip if it leaves nothing to take back, as a build or a test does, undo: again for a reload, " +
+			"or undo: COMMAND; " +
 			"for a migration that the previous release cannot work with, write pins: " + deployment
 		if call := r.Origin.Call; call != nil && call.IsInline {
 			suggestion = "make it a task of its own, and " + suggestion
 		}
-		sink.Refuse(entry.Subject{ID: in.IDs[n]}.Problem(r.Pos, "it has no undo, so it would block the rollback of "+deployment, suggestion))
+		sink.Refuse(entry.Subject{ID: in.IDs[n]}.Problem(r.Pos, "it has no undo, which a rollback of "+deployment+" needs", suggestion))
 	}
 }
 
-// findDeployments returns, for each resource, a reference to a deployment that depends on it or refreshes it, or "". Indirect
-// dependencies and refreshes count.
-func findDeployments(resources []model.Resource, order []int) []string {
-	own := func(n int) string {
-		r := &resources[n]
-		switch {
-		case !mayStateUndo(r) || !r.HasUndoCommand():
-			return ""
-		case r.Signature() != nil:
-			return "exec#" + r.Signature().Task
-		}
-		return r.ID()
+// findDeployments returns, for each resource, a reference to a deployment that depends on it, refreshes it, or follows it in a
+// list of tasks, or "". Indirect relations count.
+func findDeployments(in entry.Entries, order []int) []string {
+	s := newDeploymentSearch(in)
+	for n := range in.Resources {
+		s.markBefore(n)
 	}
-	dependents, publishers := make([]string, len(resources)), make([]string, len(resources))
-	for _, n := range slices.Backward(order) {
-		for _, e := range resources[n].Upstream {
-			dependents[e.On] = cmp.Or(dependents[e.On], own(n), dependents[n])
-		}
-	}
+	refreshedBy := make([]string, len(in.Resources))
 	for _, n := range order {
-		for _, e := range resources[n].Upstream {
+		for _, e := range in.Resources[n].Upstream {
 			if e.Refresh {
-				publishers[n] = cmp.Or(publishers[n], own(e.On), publishers[e.On])
+				refreshedBy[n] = cmp.Or(refreshedBy[n], nameDeployment(&in.Resources[e.On]), refreshedBy[e.On])
 			}
 		}
-		dependents[n] = cmp.Or(publishers[n], dependents[n])
+		s.later[n] = cmp.Or(refreshedBy[n], s.later[n])
 	}
-	return dependents
+	return s.later
+}
+
+// nameDeployment returns the reference to r that `pins` needs, or "" if r is no deployment.
+func nameDeployment(r *model.Resource) string {
+	switch {
+	case !mayStateUndo(r) || !r.HasUndoCommand():
+		return ""
+	case r.Signature() != nil:
+		return "exec#" + r.Signature().Task
+	}
+	return r.ID()
+}
+
+// deploymentSearch finds the resources that run before a deployment.
+type deploymentSearch struct {
+	resources []model.Resource
+	indexes   map[string]int // by id
+	reached   map[int]string // caches findReached
+	later     []string       // for each resource, a deployment that runs after it, or ""
+}
+
+func newDeploymentSearch(in entry.Entries) *deploymentSearch {
+	s := &deploymentSearch{resources: in.Resources, indexes: map[string]int{}, reached: map[int]string{}, later: make([]string, len(in.IDs))}
+	for n, id := range in.IDs {
+		s.indexes[id] = n
+	}
+	return s
+}
+
+// listUpstream returns the direct dependencies of resource n, which include the steps of a list.
+func (s *deploymentSearch) listUpstream(n int) (list []int) {
+	for _, e := range s.resources[n].Upstream {
+		list = append(list, e.On)
+	}
+	return append(list, s.listSteps(n)...)
+}
+
+func (s *deploymentSearch) listSteps(n int) (list []int) {
+	for _, step := range s.resources[n].Steps() {
+		for _, id := range step.IDs {
+			list = append(list, s.indexes[id])
+		}
+	}
+	return list
+}
+
+// findReached returns a deployment that a call of resource n runs, or "".
+func (s *deploymentSearch) findReached(n int) string {
+	found, isKnown := s.reached[n]
+	if isKnown {
+		return found
+	}
+	found = nameDeployment(&s.resources[n])
+	s.reached[n] = found // so that the search ends in a cycle of lists
+	for _, on := range s.listUpstream(n) {
+		found = cmp.Or(found, s.findReached(on))
+	}
+	s.reached[n] = found
+	return found
+}
+
+// markBefore marks the dependencies of n if n is a deployment, and the steps before a deployment if n is a list.
+func (s *deploymentSearch) markBefore(n int) {
+	if deployment := nameDeployment(&s.resources[n]); deployment != "" {
+		for _, on := range s.listUpstream(n) {
+			s.mark(on, deployment)
+		}
+	}
+	deployment := ""
+	for _, step := range slices.Backward(s.listSteps(n)) {
+		s.mark(step, deployment)
+		deployment = cmp.Or(s.findReached(step), deployment)
+	}
+}
+
+// mark records that the deployment runs after resource n and its dependencies.
+func (s *deploymentSearch) mark(n int, deployment string) {
+	if deployment == "" || s.later[n] != "" {
+		return
+	}
+	s.later[n] = deployment
+	for _, on := range s.listUpstream(n) {
+		s.mark(on, deployment)
+	}
 }
 
 // mayStateUndo reports whether r is a command that may run, and that the manifest can give `undo`. An opener and a closer
 // need none, and the commands of a role belong to the role.
 func mayStateUndo(r *model.Resource) bool {
-	mayRun := !r.IsDisabled() || r.LacksValue() || r.OffCause().IsUndecided
-	return r.Exec != nil && mayRun && r.Pair == nil && len(r.Origin.Instances) == 0
+	return r.Exec != nil && r.MayRun() && r.Pair == nil && len(r.Origin.Instances) == 0
 }
 
 // lacksUndo reports whether the command r may change something, and has neither `undo` nor `pins`.

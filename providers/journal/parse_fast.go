@@ -39,6 +39,8 @@ func (s *scanner) readField(key string, record *model.Record) (ok bool) {
 		record.Subscribers, ok = s.readStrings()
 	case "value_sums":
 		record.ValueSums, ok = s.readStrings()
+	case "delivers":
+		record.Delivers, ok = s.readStrings()
 	case "absent":
 		record.Absent, ok = s.readStrings()
 	case "process":

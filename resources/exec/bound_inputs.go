@@ -1,7 +1,6 @@
 package exec
 
 import (
-	"cmp"
 	"context"
 	"slices"
 	"strconv"
@@ -23,39 +22,56 @@ func (b boundInputs) Read(ctx context.Context, outputs *fileset.Outputs) (list [
 	id, dir := c.inputs.ref.String(), c.dir(who)
 	for n, text := range c.inputs.patterns {
 		if !outputs.Contains(fileset.Parse(dir, text).Base, true) {
-			digest := c.inputs.sumSources(ctx, dir, text, outputs)
-			list = append(list, model.BoundInput{Key: id + " " + strconv.Itoa(n), Digest: digest, Change: id + ": its input " + text + " changed"})
+			list = append(list, model.BoundInput{
+				Key: id + " " + strconv.Itoa(n), Digest: c.sumBoundFiles(ctx, dir, text, outputs),
+				Change: id + ": its input " + text + " changed (exclude a cache or a report with !, and declare a build's generates)",
+			})
 		}
 	}
 	for _, in := range slices.Concat(c.readVariables(key, who), c.readDotenv(key, who)) {
-		if !in.isOfJob {
-			change := id + ": " + cmp.Or(in.reason, "$"+in.variable+" changed")
-			list = append(list, model.BoundInput{Key: id + " " + in.key, Digest: in.digest, Change: change, IsUnset: in.isUnset || in.isOmitted()})
+		if !in.isPerJob {
+			change := id + ": " + in.reason
+			if in.variable != "" {
+				change = id + ": $" + in.variable + " changed (list a credential that differs in each job under secrets)"
+			}
+			list = append(list, model.BoundInput{Key: id + " " + in.key, Digest: in.digest, Change: change, IsUnset: in.isEmpty || in.isOmitted()})
 		}
 	}
 	return list
 }
 
-// sumSources returns the digest of the files that one item of `inputs` matches, except outputs. An item that cannot be read
-// has the same digest as an item without files, because a dependency may still write it.
-func (i *inputs) sumSources(ctx context.Context, dir, text string, outputs *fileset.Outputs) string {
-	const none = "none"
-	q := i.newQuery(dir, nil, i.Key(false))
+// sumBoundFiles returns the digest of the files that one item of `inputs` matches, except outputs. It returns "" if there are
+// none. So it does if the item cannot be read: a dependency may still write it, and otherwise the command fails at its turn.
+func (c *command) sumBoundFiles(ctx context.Context, dir, text string, outputs *fileset.Outputs) string {
+	q := c.inputs.newQuery(dir, nil, c.inputs.Key(false))
 	q.Patterns, q.Loop = []string{text}, ""
-	found, err := i.Find(ctx, q)
+	found, err := c.inputs.Find(ctx, q)
 	if err != nil || found.Sum == "" {
-		return none
+		return ""
 	}
-	isOutput := func(path string) bool { return outputs.Contains(path, false) }
-	sum, empty := found.SumExcept(isOutput), found.SumExcept(func(string) bool { return true })
-	hiddenSum := empty
+	sum := c.w.sumWithoutOutputs(dir, &found, outputs)
 	if inputfiles.CoversHidden(text) {
 		if hidden, err := found.FindHidden(ctx); err == nil {
-			hiddenSum = hidden.SumExcept(isOutput)
+			sum += c.w.sumWithoutOutputs(dir, &hidden, outputs)
 		}
 	}
-	if sum == empty && hiddenSum == empty {
-		return none
+	return sum
+}
+
+// sumWithoutOutputs caches Found.SumExcept, because many commands may list the same headers.
+func (w *world) sumWithoutOutputs(dir string, found *inputfiles.Found, outputs *fileset.Outputs) string {
+	key := boundFiles{dir, found.Sum, outputs}
+	sum, isKnown := w.boundSums.Load(key)
+	if !isKnown {
+		sum = found.SumExcept(func(path string) bool { return outputs.Contains(path, false) })
+		w.boundSums.Store(key, sum)
 	}
-	return sum + " " + hiddenSum
+	text, _ := sum.(string)
+	return text
+}
+
+// boundFiles is a key of world.boundSums.
+type boundFiles struct {
+	dir, sum string
+	outputs  *fileset.Outputs
 }

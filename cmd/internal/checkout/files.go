@@ -17,6 +17,7 @@ import (
 type file struct {
 	name         string // relative to the top of the checkout
 	isSubmodule  bool
+	isSymlink    bool
 	isExecutable bool   // in the work tree
 	tracked      string // git's object id for its content in the work tree; "" if it is deleted
 }
@@ -53,7 +54,7 @@ func listFiles(ctx context.Context, repository git.Repository, top string, patte
 		mode, about, _ := strings.Cut(about, " ")
 		f := all.add(name)
 		f.tracked, _, _ = strings.Cut(about, " ")
-		f.isExecutable = mode == "100755"
+		f.isExecutable, f.isSymlink = mode == "100755", mode == "120000"
 	}
 	var edited []*file
 	for _, name := range list("ls-files", "-z", "--modified") {

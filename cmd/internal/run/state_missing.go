@@ -16,7 +16,7 @@ import (
 )
 
 // recovery implements `on_missing_state: refresh` for a state that is missing or outdated. An unrecorded apply may have
-// changed anything, so the resources of listRepeatable are refreshed once, and every command with `inputs` runs again.
+// changed anything, so the resources of findRepeatable are refreshed once, and every command with `inputs` runs again.
 type recovery struct {
 	run     string
 	handled map[string]bool // see journal.Outdated
@@ -56,7 +56,7 @@ func (c *recovery) update(manifest *model.Manifest, memory *model.Memory) (recor
 			records = append(records, model.Record{Kind: model.RecordLastState, ID: id})
 		}
 	}
-	isRepeatable := listRepeatable(manifest)
+	isRepeatable := findRepeatable(manifest)
 	for _, owed := range model.OweAll(manifest, c.run) {
 		if isRepeatable[owed.ID] && !c.handled[owed.ID] {
 			c.handled[owed.ID] = true
@@ -67,27 +67,18 @@ func (c *recovery) update(manifest *model.Manifest, memory *model.Memory) (recor
 	return records
 }
 
-// listRepeatable returns the set of the resources that a recovery may refresh: closers, commands with `undo: again`,
-// subscribers of files, and all that are not commands, such as services. Any other command may load the first data.
-func listRepeatable(m *model.Manifest) map[string]bool {
+// findRepeatable returns the set of the resources that a recovery may refresh: closers, commands with `undo: again`,
+// subscribers of files, and all that are not commands, such as services. Any other command may load the first data, as
+// initdb does, which subscribes to a directory or a package.
+func findRepeatable(m *model.Manifest) map[string]bool {
 	ids := map[string]bool{}
-	subscribesToFile := func(e model.Edge) bool { return e.Refresh && writesFiles(&m.Resources[e.On]) }
+	subscribesToFile := func(e model.Edge) bool { return e.Refresh && m.Resources[e.On].WritesFiles() }
 	for n := range m.Resources {
 		if r := &m.Resources[n]; r.Exec == nil || r.IsCloser() || r.RunsAgain() || slices.ContainsFunc(r.Upstream, subscribesToFile) {
 			ids[r.ID()] = true
 		}
 	}
 	return ids
-}
-
-// writesFiles reports whether r manages the content of a file. A directory without `source` does not, and neither does a
-// package: a command such as initdb subscribes to them.
-func writesFiles(r *model.Resource) bool {
-	if r.IsDirectory() {
-		return len(r.Spec.About().Files.Sources) > 0
-	}
-	isWritten := func(c model.Claim) bool { return c.Kind == model.ObjectPath && c.Relation != model.ClaimNeeds }
-	return r.Type == "file" || r.Exec == nil && slices.ContainsFunc(r.Objects.Claims, isWritten)
 }
 
 // listCommandsWithInputs returns the ids of the commands for which the state has a digest of their inputs.
@@ -107,6 +98,7 @@ func (r *run) handleMissingState(m *runState) *exit.Refusal {
 			"bring it back, or repeat the reloads once with --on-missing-state refresh")
 	}
 	m.recovery = r.newRecovery(l, l.Report.State.Found, m.outdated)
+	r.scope.IsStateLost = !l.Report.State.Found || m.recovery != nil
 	switch {
 	case !l.Report.State.Found:
 		return r.checkMissingState(m)

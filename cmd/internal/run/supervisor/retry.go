@@ -17,8 +17,25 @@ func (s *Supervisor) oweRetries(stored undo.Holds) error {
 			isRetried[id] = isRetried[id] || slices.Contains(s.rolledBack.retried, hold) || s.isRetried(hold, id)
 		}
 	}
+	return s.oweRefreshes(s.run.Project.Manifest, isHeld, isRetried)
+}
+
+// oweUnheld is oweRetries for the resources that a rollback has restored without holding them.
+func (s *Supervisor) oweUnheld(ids []string) error {
+	if len(ids) == 0 {
+		return nil
+	}
+	isRestored := map[string]bool{}
+	for _, id := range ids {
+		isRestored[id] = true
+	}
+	s.run.Alert("nothing is held, because the run was stopped while a check still had patience", "the next apply tries the release again")
+	return s.oweRefreshes(s.run.Project.Whole, isRestored, isRestored)
+}
+
+// oweRefreshes owes a refresh to each `refreshonly` command of m that is in isRetried. isHeld is for choosePublisher.
+func (s *Supervisor) oweRefreshes(m *model.Manifest, isHeld, isRetried map[string]bool) error {
 	var records []model.Record
-	m := s.run.Project.Manifest
 	for n := range m.Resources {
 		if r := &m.Resources[n]; r.IsRefreshOnly() && r.Off == nil && isRetried[r.ID()] {
 			if by := choosePublisher(m, r, isHeld); by != "" {

@@ -24,6 +24,7 @@ func (s *Supervisor) lift(found *undo.Hold) {
 	case found.IsSticky:
 		h.endReason = againFlagGiven
 	default:
+		s.dropReportedHold(found)
 		return
 	}
 	s.holds = append(s.holds, h)

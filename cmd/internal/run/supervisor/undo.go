@@ -68,9 +68,13 @@ func (s *Supervisor) continueUndo(ctx context.Context, open *undo.Record) error 
 	if open.Unfinished().Layer > 0 { // a lockout rollback ignores signals; see undoLayers
 		ctx = context.WithoutCancel(ctx)
 	}
-	err := s.rollBack(ctx, open, *open.Unfinished())
+	order := *open.Unfinished()
+	err := s.rollBack(ctx, open, order)
 	if err == nil && ctx.Err() == nil && s.logins.FindUnfinishedUndoID() == "" {
 		err = undo.Locate(s.run.State()).Close(open)
+	}
+	if !order.EndsLockOut() { // the checks have failed in an earlier run, so this run does not count as rolled back
+		s.run.Report().Undo.Worse = nil
 	}
 	*s.run.Memory = s.run.Journal.Memory()
 	return err
@@ -79,7 +83,7 @@ func (s *Supervisor) continueUndo(ctx context.Context, open *undo.Record) error 
 // repeatRefreshes retries the refreshes that failed during an earlier rollback. The run itself would not retry them,
 // because the hold skips those resources.
 func (s *Supervisor) repeatRefreshes(ctx context.Context) error {
-	hasJustUndone := s.run.Report().Undo != nil
+	hasJustUndone := s.resumed != nil // that rollback has already tried the refreshes
 	if s.run.HasSavedPlan || hasJustUndone {
 		return nil
 	}
@@ -127,7 +131,7 @@ func (s *Supervisor) rollBack(ctx context.Context, record *undo.Record, order un
 		result.Report.Resources = append(result.Report.Resources, step)
 	}
 	s.run.Report().Undo = joinReports(s.run.Report().Undo, result.Report)
-	return err
+	return errors.Join(err, s.oweUnheld(result.Unheld))
 }
 
 // listWaitingRemovals returns the ids of the removals that the run skipped.
