@@ -9,8 +9,6 @@ type Plan struct {
 	Memory   Memory
 	Run      string // id of this run
 
-	IsStateLost bool // the state is missing or outdated, so a command may have succeeded without a record
-
 	// A run may take several walks. A walk neither checks nor reports the resources in these two maps, by id.
 	Done  map[string]Result // the results of earlier walks; their dependents see them
 	Later map[string]bool   // left to a later walk, and so are their dependents; they stay not reached

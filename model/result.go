@@ -31,7 +31,7 @@ type Result struct {
 	Began        bool      // its Run had an effect, also when it failed
 	Holds        bool      // as in Effect
 	Missing      bool      // creates was missing before it acted
-	IsAssumed    bool      // it acts only for an assumed refresh, or because the state has lost its record
+	IsAssumed    bool      // it acts only for a refresh that is due because the state was lost
 	IsStillDue   bool      // it has failed, and its guards would still let it run
 	IsOutputLost bool      // its redirected standard output has not arrived whole; only settle task sets it
 	Settles      bool      // a refresh was due and Check decided not to act: nothing is owed any more

@@ -28,9 +28,6 @@ func refuseUnstatedUndo(in entry.Entries, order []int, opts Options, sink *entry
 		suggestion := "write undo: skip if it leaves nothing to take back, as a build or a test does, undo: again for a reload, " +
 			"or undo: COMMAND; " +
 			"for a migration that the previous release cannot work with, write pins: " + deployment
-		if call := r.Origin.Call; call != nil && call.IsInline {
-			suggestion = "make it a task of its own, and " + suggestion
-		}
 		sink.Refuse(entry.Subject{ID: in.IDs[n]}.Problem(r.Pos, "it has no undo, which a rollback of "+deployment+" needs", suggestion))
 	}
 }
@@ -42,16 +39,16 @@ func findDeployments(in entry.Entries, order []int) []string {
 	for n := range in.Resources {
 		s.markBefore(n)
 	}
-	refreshedBy := make([]string, len(in.Resources))
+	related, refreshedBy := make([]string, len(in.Resources)), make([]string, len(in.Resources))
 	for _, n := range order {
 		for _, e := range in.Resources[n].Upstream {
 			if e.Refresh {
 				refreshedBy[n] = cmp.Or(refreshedBy[n], nameDeployment(&in.Resources[e.On]), refreshedBy[e.On])
 			}
 		}
-		s.later[n] = cmp.Or(refreshedBy[n], s.later[n])
+		related[n] = cmp.Or(refreshedBy[n], s.later[n])
 	}
-	return s.later
+	return related
 }
 
 // nameDeployment returns the reference to r that `pins` needs, or "" if r is no deployment.
@@ -69,12 +66,12 @@ func nameDeployment(r *model.Resource) string {
 type deploymentSearch struct {
 	resources []model.Resource
 	indexes   map[string]int // by id
-	reached   map[int]string // caches findReached
+	runs      map[int]string // caches findDeployment
 	later     []string       // for each resource, a deployment that runs after it, or ""
 }
 
 func newDeploymentSearch(in entry.Entries) *deploymentSearch {
-	s := &deploymentSearch{resources: in.Resources, indexes: map[string]int{}, reached: map[int]string{}, later: make([]string, len(in.IDs))}
+	s := &deploymentSearch{resources: in.Resources, indexes: map[string]int{}, runs: map[int]string{}, later: make([]string, len(in.IDs))}
 	for n, id := range in.IDs {
 		s.indexes[id] = n
 	}
@@ -92,24 +89,26 @@ func (s *deploymentSearch) listUpstream(n int) (list []int) {
 func (s *deploymentSearch) listSteps(n int) (list []int) {
 	for _, step := range s.resources[n].Steps() {
 		for _, id := range step.IDs {
-			list = append(list, s.indexes[id])
+			if step, exists := s.indexes[id]; exists {
+				list = append(list, step)
+			}
 		}
 	}
 	return list
 }
 
-// findReached returns a deployment that a call of resource n runs, or "".
-func (s *deploymentSearch) findReached(n int) string {
-	found, isKnown := s.reached[n]
+// findDeployment returns a deployment that a call of resource n runs, or "".
+func (s *deploymentSearch) findDeployment(n int) string {
+	found, isKnown := s.runs[n]
 	if isKnown {
 		return found
 	}
 	found = nameDeployment(&s.resources[n])
-	s.reached[n] = found // so that the search ends in a cycle of lists
+	s.runs[n] = found // so that the search ends in a cycle of lists
 	for _, on := range s.listUpstream(n) {
-		found = cmp.Or(found, s.findReached(on))
+		found = cmp.Or(found, s.findDeployment(on))
 	}
-	s.reached[n] = found
+	s.runs[n] = found
 	return found
 }
 
@@ -123,7 +122,7 @@ func (s *deploymentSearch) markBefore(n int) {
 	deployment := ""
 	for _, step := range slices.Backward(s.listSteps(n)) {
 		s.mark(step, deployment)
-		deployment = cmp.Or(s.findReached(step), deployment)
+		deployment = cmp.Or(s.findDeployment(step), deployment)
 	}
 }
 

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/settle-cm/settle/model"
-	"github.com/settle-cm/settle/model/shelltext"
 )
 
 // countAssumed returns model.Ask.AssumedPublishers for resource r.
@@ -39,24 +38,4 @@ func actsOnlyForRefresh(t *Node, d *model.Decision) bool {
 	}
 	isDue := d.Missing || t.Ask.Last.Unfinished != "" || len(d.Guards) > 0
 	return !isDue && !r.Spec.About().Unconditional && r.InputFiles() == nil
-}
-
-// actsForLostRecord reports whether a command with `inputs` has no other known reason to act than the loss of its record.
-func (t *Node) actsForLostRecord(d *model.Decision) bool {
-	if t.walk == nil || !t.walk.plan.IsStateLost || t.Resource.InputFiles() == nil {
-		return false
-	}
-	isDue := t.Ask.Force || len(d.Guards) > 0 || model.HasCause(d.Causes, model.CauseMissing)
-	return t.Ask.Last.State == "" && !isDue
-}
-
-// describeProtected returns a note if a guard or `creates` has skipped an assumed refresh although its publisher has run, and
-// may have made a real change.
-func (t *Node) describeProtected() []string {
-	by := t.Ask.Refresh.By
-	if len(by) == 0 || t.Resource.OnRefresh != model.RefreshRuns || !t.Ask.IsRefreshAssumed() {
-		return nil
-	}
-	return []string{"it is skipped, because " + model.ListPaths(by) + " may only have repeated work that the state has no record of; " +
-		"if that was a real change, apply with --refresh " + shelltext.Quote(t.ID)}
 }

@@ -32,7 +32,7 @@ func (b boundInputs) Read(ctx context.Context, outputs *fileset.Outputs) (list [
 		if !in.isPerJob {
 			change := id + ": " + in.reason
 			if in.variable != "" {
-				change = id + ": $" + in.variable + " changed (list a credential that differs in each job under secrets)"
+				change = id + ": $" + in.variable + " changed (only if it is a credential that differs in each job, list it under secrets)"
 			}
 			list = append(list, model.BoundInput{Key: id + " " + in.key, Digest: in.digest, Change: change, IsUnset: in.isEmpty || in.isOmitted()})
 		}
@@ -41,7 +41,7 @@ func (b boundInputs) Read(ctx context.Context, outputs *fileset.Outputs) (list [
 }
 
 // sumBoundFiles returns the digest of the files that one item of `inputs` matches, except outputs. It returns "" if there are
-// none. So it does if the item cannot be read: a dependency may still write it, and otherwise the command fails at its turn.
+// none, or if the item cannot be read: a dependency may still write it, and otherwise the command fails at its turn.
 func (c *command) sumBoundFiles(ctx context.Context, dir, text string, outputs *fileset.Outputs) string {
 	q := c.inputs.newQuery(dir, nil, c.inputs.Key(false))
 	q.Patterns, q.Loop = []string{text}, ""

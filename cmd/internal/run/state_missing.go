@@ -98,7 +98,6 @@ func (r *run) handleMissingState(m *runState) *exit.Refusal {
 			"bring it back, or repeat the reloads once with --on-missing-state refresh")
 	}
 	m.recovery = r.newRecovery(l, l.Report.State.Found, m.outdated)
-	r.scope.IsStateLost = !l.Report.State.Found || m.recovery != nil
 	switch {
 	case !l.Report.State.Found:
 		return r.checkMissingState(m)

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/report/escape"
 	"github.com/settle-cm/settle/model"
 )
@@ -32,11 +33,11 @@ type Label struct{ Name, Value string }
 // Labels returns the labels of every metric about a run. Metrics adds the label `project`. A task has a mode of its own,
 // because node_exporter serves only one of two equal series, even from different files.
 func Labels(r *model.Report) []Label {
-	mode := r.Mode
-	if r.IsTask && mode == "apply" {
-		mode = "task"
+	label := r.Mode
+	if r.IsTask && mode.Parse(r.Mode) == mode.Apply {
+		label = "task"
 	}
-	return []Label{{"manifest", r.Manifest}, {"mode", mode}}
+	return []Label{{"manifest", r.Manifest}, {"mode", label}}
 }
 
 const lastSuccess = "settle_last_success_timestamp_seconds"

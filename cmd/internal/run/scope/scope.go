@@ -50,8 +50,6 @@ type Run struct {
 	Journal *journal.Journal // nil for a plan or a run without state
 	Memory  *model.Memory    // stored state; updated if a rollback runs before the first pass
 
-	IsStateLost bool // as in model.Plan
-
 	// Set by the supervisor.
 	Recorder       *undo.Recorder // nil for a plan, and with `undo: never`
 	HasLockOutHold bool           // an undo hold exists for a run that locked the admins out

@@ -29,7 +29,6 @@ func (s *Supervisor) oweUnheld(ids []string) error {
 	for _, id := range ids {
 		isRestored[id] = true
 	}
-	s.run.Alert("nothing is held, because the run was stopped while a check still had patience", "the next apply tries the release again")
 	return s.oweRefreshes(s.run.Project.Whole, isRestored, isRestored)
 }
 

@@ -158,9 +158,7 @@ func (w *Walk) Run(ctx context.Context, stop error) (results []model.Result, err
 
 // makePlan returns the engine's input. The engine skips nodes that have a result in done.
 func (w *Walk) makePlan(memory model.Memory, done map[string]model.Result) *model.Plan {
-	return &model.Plan{
-		Manifest: w.Schedule.Manifest, Whole: w.whole, Memory: memory, Run: w.run.Report().Run, Done: done, IsStateLost: w.run.IsStateLost,
-	}
+	return &model.Plan{Manifest: w.Schedule.Manifest, Whole: w.whole, Memory: memory, Run: w.run.Report().Run, Done: done}
 }
 
 // node returns node n, including the dependencies that the schedule added.

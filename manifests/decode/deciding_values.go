@@ -1,0 +1,28 @@
+package decode
+
+import (
+	"slices"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// markUndeciding sets model.ValueUse.DecidesNothing. A guard may depend on any property except `command`, whereas `creates`
+// depends only on its paths.
+func markUndeciding(body *model.Body, uses []model.ValueUse) {
+	hasGuard := body.Has("onlyif") || body.Has("unless")
+	if !body.Has("command") || !hasGuard && !body.Has("creates") {
+		return
+	}
+	for i := range uses {
+		isAt := func(v model.Value) bool { return v.Pos == uses[i].Pos }
+		isIn := func(property string) bool {
+			v, isSet := body.Values[property]
+			return isSet && (isAt(v) || slices.ContainsFunc(v.Items, isAt))
+		}
+		if hasGuard {
+			uses[i].DecidesNothing = isIn("command")
+		} else {
+			uses[i].DecidesNothing = !slices.ContainsFunc([]string{"creates", "cwd", "user"}, isIn)
+		}
+	}
+}
