@@ -6,9 +6,9 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// markUndeciding sets model.ValueUse.DecidesNothing. A guard may depend on any property except `command`, whereas `creates`
-// depends only on its paths.
-func markUndeciding(body *model.Body, uses []model.ValueUse) {
+// markUnusedByGuards sets model.ValueUse.IsUnusedByGuards. A guard may depend on any property except `command`, whereas `creates`
+// depends only on its paths, and on `cwd` and `user`, which determine where a relative path starts.
+func markUnusedByGuards(body *model.Body, uses []model.ValueUse) {
 	hasGuard := body.Has("onlyif") || body.Has("unless")
 	if !body.Has("command") || !hasGuard && !body.Has("creates") {
 		return
@@ -20,9 +20,9 @@ func markUndeciding(body *model.Body, uses []model.ValueUse) {
 			return isSet && (isAt(v) || slices.ContainsFunc(v.Items, isAt))
 		}
 		if hasGuard {
-			uses[i].DecidesNothing = isIn("command")
+			uses[i].IsUnusedByGuards = isIn("command")
 		} else {
-			uses[i].DecidesNothing = !slices.ContainsFunc([]string{"creates", "cwd", "user"}, isIn)
+			uses[i].IsUnusedByGuards = !slices.ContainsFunc([]string{"creates", "cwd", "user"}, isIn)
 		}
 	}
 }

@@ -89,8 +89,8 @@ func (s *deploymentSearch) listUpstream(n int) (list []int) {
 func (s *deploymentSearch) listSteps(n int) (list []int) {
 	for _, step := range s.resources[n].Steps() {
 		for _, id := range step.IDs {
-			if step, exists := s.indexes[id]; exists {
-				list = append(list, step)
+			if at, exists := s.indexes[id]; exists {
+				list = append(list, at)
 			}
 		}
 	}

@@ -23,6 +23,7 @@ func TestFindJob(t *testing.T) {
 	type environment = map[string]string
 	github := environment{"GITHUB_ACTIONS": "true", "GITHUB_SERVER_URL": "https://github.com", "GITHUB_REPOSITORY": "acme/site", "GITHUB_WORKSPACE": dir}
 	gitlab := environment{"GITLAB_CI": "true", "CI_SERVER_URL": "https://git.example.org/", "CI_PROJECT_PATH": "acme/site", "CI_PROJECT_DIR": dir}
+	jenkins := environment{"JENKINS_HOME": "/jenkins", "JOB_NAME": "site", "WORKSPACE": dir}
 	with := func(base environment, name, value string) environment {
 		changed := maps.Clone(base)
 		changed[name] = value
@@ -42,10 +43,8 @@ func TestFindJob(t *testing.T) {
 			"BUILDKITE": "true", "BUILDKITE_REPO": "https://ci:token@git.example.org/site.git",
 			"BUILDKITE_PIPELINE_SLUG": "deploy", "BUILDKITE_BUILD_CHECKOUT_PATH": dir,
 		}, manifest, Job{Project: "https://git.example.org/site.git/deploy", File: found.File, Dir: dir}},
-		{"Jenkins", environment{"JENKINS_URL": "https://ci.example.org/", "JOB_NAME": "site", "WORKSPACE": dir},
-			manifest, Job{Project: "https://ci.example.org/site", File: found.File, Dir: dir}},
-		{"Jenkins without a URL", environment{"JENKINS_HOME": "/jenkins", "JOB_NAME": "site", "WORKSPACE": dir},
-			manifest, Job{Project: "/jenkins/site", File: found.File, Dir: dir}},
+		{"Jenkins", with(jenkins, "JENKINS_URL", "https://ci.example.org/"), manifest, Job{Project: "https://ci.example.org/site", File: found.File, Dir: dir}},
+		{"Jenkins without a URL", jenkins, manifest, Job{Project: "/jenkins/site", File: found.File, Dir: dir}},
 		{"a relative path", github, "deploy/settle.yaml", found},
 		{"the manifest is reached through a symlink", github, link + "/deploy/settle.yaml", found},
 		{"the workspace is a symlink", with(github, "GITHUB_WORKSPACE", link), manifest, found},

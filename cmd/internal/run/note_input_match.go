@@ -1,10 +1,7 @@
 package run
 
 import (
-	"cmp"
-	"path/filepath"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/checkout"
@@ -32,12 +29,6 @@ func matchesBelow(p fileset.Pattern, below string) bool {
 		return !slices.Contains(strings.Split(below, "/"), ".git")
 	}
 	return inputs.Match(p.Rest, below, false) && !checkout.SkipsHidden(p.Rest, below)
-}
-
-// formatExclusion returns the quoted item that excludes an absolute path from the `inputs` of a command.
-func formatExclusion(command *model.Resource, path string) string {
-	relative, _ := filepath.Rel(command.Spec.About().Shown.Cwd, path) // empty if the command's directory is unknown
-	return strconv.Quote("!" + cmp.Or(relative, path))
 }
 
 // newInputsNote returns a note at the `inputs` of a command.
