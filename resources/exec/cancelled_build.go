@@ -3,7 +3,8 @@ package exec
 import "slices"
 
 // A cancelled build leaves outputs that differ from the last success: half a file, or a whole file with a new time stamp inside.
-// settle cannot distinguish the two, so the next attempt backdates these outputs, and a tool such as make writes them again.
+// settle cannot distinguish the two, so the next attempt backdates the outputs that were missing before the cancelled attempt,
+// and a tool such as make writes them again.
 
 // markCancelled adds the outputs that were missing before this attempt to attributeRecord.Cancelled.
 func (b *build) markCancelled() {
@@ -11,7 +12,7 @@ func (b *build) markCancelled() {
 	if !isRecorded || !b.hasList() {
 		return
 	}
-	for _, name := range b.before.ListGone() {
+	for _, name := range slices.DeleteFunc(b.before.ListGone(), b.isStray) {
 		last.Cancelled = append(last.Cancelled, b.sumName(name))
 	}
 	slices.Sort(last.Cancelled)
