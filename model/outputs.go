@@ -1,7 +1,7 @@
 package model
 
 import (
-	"path/filepath"
+	"path"
 	"slices"
 
 	"github.com/settle-cm/settle/model/fileset"
@@ -27,11 +27,11 @@ func (m *Manifest) IndexOutputs() *fileset.Outputs {
 			continue
 		}
 		outputs.Add(r.Generates())
-		for _, path := range r.ListCreates() {
-			if filepath.Base(path) == ".git" && filepath.Dir(path) != m.Dir { // as for git clone
-				path = filepath.Dir(path)
+		for _, name := range r.ListCreates() {
+			if path.Base(name) == ".git" && path.Dir(name) != m.Dir { // as for git clone
+				name = path.Dir(name)
 			}
-			outputs.AddPath(path)
+			outputs.AddPath(name)
 		}
 		for _, claim := range r.Objects.Claims {
 			if ownsContent(claim) && r.WritesFiles() {
