@@ -6,7 +6,7 @@ import "slices"
 // settle cannot distinguish the two, so the next attempt backdates the outputs that were missing before the cancelled attempt,
 // and a tool such as make writes them again.
 
-// markCancelled adds the outputs that were missing before this attempt to attributeRecord.Cancelled.
+// markCancelled adds the outputs that were missing before this attempt, except strays, to attributeRecord.Cancelled.
 func (b *build) markCancelled() {
 	last, isRecorded := readRecord(&b.before, b.lastSum)
 	if !isRecorded || !b.hasList() {
