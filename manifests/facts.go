@@ -37,14 +37,15 @@ func (l *loaded) takeOutFacts() {
 	for _, n := range order {
 		r := &all[n]
 		followsOpener[n] = slices.ContainsFunc(r.Upstream, func(e model.Edge) bool { return followsOpener[e.On] || all[e.On].IsOpener() })
-		l.noteEarlyFact(all, r)
+		isLate := isLateFact(all, r)
 		inheritFromFacts(all, index, r)
 		if needed[n] {
 			l.facts = append(l.facts, l.describeFact(all, r))
-			l.facts[len(l.facts)-1].FollowsOpener = followsOpener[n]
+			l.facts[len(l.facts)-1].FollowsOpener, l.facts[len(l.facts)-1].IsLate = followsOpener[n], isLate
 		}
 		if _, isAssumed := l.src.AssumedFacts[r.ID()]; isAssumed {
 			l.assumed = append(l.assumed, l.describeFact(all, r))
+			l.assumed[len(l.assumed)-1].IsLate = isLate
 		}
 		if at := index[n]; at >= 0 {
 			m.Order, m.Resources[at].Upstream = append(m.Order, at), slices.Clone(r.Upstream)
@@ -197,24 +198,13 @@ func (l *loaded) listWaiting() (list []render.Waiting) {
 	return list
 }
 
-// noteEarlyFact adds a note if r is a fact from a file that requires a command with `unchanged: true`, and is not `late`.
-// The fact would get the value that the command wrote in the previous run.
-func (l *loaded) noteEarlyFact(all []model.Resource, r *model.Resource) {
-	reader, isFact := r.Spec.(interface{ IsLate() bool })
-	if !isFact || reader.IsLate() {
-		return
-	}
-	if r.Spec.About().Process.Spawns { // the fact has `command`, and not `file`
-		return
-	}
-	for _, e := range r.Upstream {
-		if on := &all[e.On]; on.Off == nil && on.Spec.About().Check && !on.IsOpener() {
-			l.sink.Note(model.Problem{
-				Pos: r.Pos, ID: r.ID(),
-				Message:    "its file is read before " + on.ID() + " runs, because that command has unchanged: true",
-				Suggestion: "give the fact late: true",
-			})
-			return
-		}
-	}
+// isLateFact returns model.Fact.IsLate, or false if r is no fact.
+func isLateFact(all []model.Resource, r *model.Resource) bool {
+	reader, isFact := r.Spec.(interface {
+		IsLate(requiresUnchanged bool) bool
+	})
+	return isFact && reader.IsLate(slices.ContainsFunc(r.Upstream, func(e model.Edge) bool {
+		on := &all[e.On]
+		return on.Off == nil && on.Spec.About().Check && !on.IsOpener()
+	}))
 }

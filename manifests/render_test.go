@@ -47,7 +47,7 @@ func essenceOf(m *model.Manifest) essence {
 			r.Exec.Effects.IsBoundToCheckout = false // cwd is rendered as an absolute path
 		}
 		r.Origin.IsLoopItem, r.Origin.LoopValue = false, ""
-		r.Origin.Template, r.Origin.FileFacts = "", nil // values and paths are rendered
+		r.Origin.Template, r.Origin.Facts = "", nil     // values and paths are rendered
 		r.OmittedMatches, r.OnRequestMatches = nil, nil // a rendered manifest has no patterns
 		r.Spec, r.Pos, r.Origin.Values, r.Objects.Claims, r.Prune.Settings = nil, model.Pos{}, nil, nil, nil
 		r.Digests.Evaluated, r.Digests.Unevaluated = model.Digest{}, model.Digest{}

@@ -24,6 +24,7 @@ type Fact struct {
 	Err   error      // set if reading the fact failed
 
 	FollowsOpener bool // it depends on the opener of a CommandPair, also indirectly
+	IsLate        bool // it is read only after the commands in After have run, even those with `unchanged: true`
 	IsVariable    bool // it stands for a required variable that has no value
 }
 
@@ -43,13 +44,17 @@ type Reading struct {
 	// FollowsOpener is copied from Fact. Resources keep their dependency on such a fact after it is read, so that they
 	// stay inside the CommandPair.
 	FollowsOpener bool
-	// Files has a version of each file that the value comes from, by absolute path. It is nil unless Body.WatchesFactFiles.
+	// Files has a version of each file that the value comes from, by absolute path.
 	Files map[string]string
+	// HasMoment is set if the manifest has chosen when the fact is read; see Body.ChoosesMoment. Its users then get this value
+	// even if one of their dependencies changes it.
+	HasMoment bool
+	IsClock   bool // the command only prints the time
 }
 
-// WatchesFactFiles reports whether the users of the fact in b fail after a change of its files. With any `require`, even an
-// empty list, the manifest has chosen the moment of reading. So has an Ansible task, by its position.
-func (b *Body) WatchesFactFiles() bool { return !b.Has("require") && !b.FromPlaybook }
+// ChoosesMoment reports whether the fact in b says when it is read: by any `require`, even an empty list, or by its position
+// among Ansible tasks.
+func (b *Body) ChoosesMoment() bool { return b.Has("require") || b.FromPlaybook }
 
 // Waiting is the placeholder Spec for a resource that uses an unread fact. It keeps the resource and its known dependencies
 // in the graph until the manifest is reloaded with the fact's value.

@@ -17,10 +17,15 @@ type Manifest struct {
 	OnMissingState string // "", "ignore", "refresh" or "fail"
 	Secrets        []string
 	SecretValues   []string // the values that the names in Secrets have in the resources' environment
-	PreMessage     string   // PreMessage and PostMessage are the log lines of a manifest in CCM's format
-	PostMessage    string
-	Resources      []Resource // in file order; a run identifies a resource by its index here
-	Order          []int      // indexes into Resources, dependencies first; file order breaks ties
+	Tokens         []string // the SecretValues that are secrets only because of their names
+	// Unstored has the long values that expressions have read from the environment, as NAME=VALUE. They may be secrets with
+	// ordinary names, so neither the values of a report nor a state that travels contain them.
+	Unstored []string
+
+	PreMessage  string // PreMessage and PostMessage are the log lines of a manifest in CCM's format
+	PostMessage string
+	Resources   []Resource // in file order; a run identifies a resource by its index here
+	Order       []int      // indexes into Resources, dependencies first; file order breaks ties
 
 	// Settings are the external values that determine which objects the manifest declares. The key env.NAME has the
 	// environment variable's value. The key var.NAME has the value that the run gives the variable, or "".

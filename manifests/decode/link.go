@@ -7,6 +7,7 @@ import (
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/secret"
 	"github.com/settle-cm/settle/model/value"
 )
 
@@ -24,6 +25,8 @@ type linker struct {
 	recipes  map[string]*recipe           // the tasks with `vars`, by name and by alias
 	calls    map[string]map[string]string // the values of the decoded calls, by their id
 	callsOf  map[string][]string          // the ids of the calls with values, by the id of their task
+
+	variableSecrets map[secret.Level][]string // the cache of listSecrets
 }
 
 // Link rewrites the references of the declarations, which are all that Read has found in the files of the manifest. It reads each

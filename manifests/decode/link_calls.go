@@ -202,25 +202,25 @@ func (k *linker) hideSecrets(t *recipe, values map[string]string) map[string]str
 	shown := map[string]string{}
 	for name, text := range values {
 		k.env.AddCommandCredentials(text)
-		var contained []string
-		for _, known := range slices.Concat(k.env.SecretValues(k.Secrets), k.listTokens(name+"="+text)) {
-			if strings.Contains(text, known) {
-				k.env.HideText(known)
-				contained = append(contained, known)
-			}
+		isAbsent := func(known string) bool { return !strings.Contains(text, known) }
+		tokens := slices.DeleteFunc(k.listSecrets(name+"="+text, secret.Token), isAbsent)
+		for _, token := range tokens {
+			k.env.HideText(token)
 		}
+		contained := slices.DeleteFunc(slices.Concat(k.env.SecretValues(k.Secrets), k.listSecrets(name+"="+text, secret.Probable)), isAbsent)
 		redactor, _ := secret.New(contained)
 		shown[name] = secret.HideInCommand(redactor.Redact(text))
-		if k.env.IsSecretParameter(t.item.Vars, name) || k.IsSecretName != nil && k.IsSecretName(name) {
+		if k.env.IsSecretParameter(t.item.Vars, name) || secret.RateName(name) == secret.Token {
 			shown[name] = "***"
 		}
 	}
 	return shown
 }
 
-func (k *linker) listTokens(pair string) []string {
-	if k.ListTokens == nil {
-		return nil
+// listSecrets returns the secrets of at least the given level in Options.ListVariables, and in one further NAME=VALUE.
+func (k *linker) listSecrets(pair string, least secret.Level) []string {
+	if _, isKnown := k.variableSecrets[least]; !isKnown && k.ListVariables != nil {
+		k.variableSecrets = entry.Put(k.variableSecrets, least, secret.ListInVariables(k.ListVariables(), least))
 	}
-	return k.ListTokens(pair)
+	return slices.Concat(k.variableSecrets[least], secret.ListInVariables([]string{pair}, least))
 }

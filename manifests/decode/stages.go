@@ -106,7 +106,7 @@ func (c *Declaration) IsUndecided() bool { return len(c.waiting.deciding) > 0 }
 
 // Absorb merges in the unresolved expressions, errors and Settings of another declaration of the same resource.
 func (c *Declaration) Absorb(other *Declaration) {
-	c.Found.Add(eval.Found{Missing: other.Found.Missing, After: other.Found.After, FileFacts: other.Found.FileFacts})
+	c.Found.Add(eval.Found{Missing: other.Found.Missing, After: other.Found.After, Facts: other.Found.Facts})
 	for name := range other.wrong {
 		c.SetWrong(name)
 	}

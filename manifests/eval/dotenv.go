@@ -293,6 +293,12 @@ func (d *dotenvFiles) find(f Frame) *dotenvList {
 
 // getEnv returns the environment variable that an expression reads.
 func (e *Env) getEnv(f Frame, name string) (string, bool) {
+	text, isSet := e.findEnv(f, name)
+	e.rateEnviron(name, text)
+	return text, isSet
+}
+
+func (e *Env) findEnv(f Frame, name string) (string, bool) {
 	text, isSet := e.environ.Get(name)
 	list := e.dotenv.find(f)
 	if isSet || list == nil {

@@ -48,9 +48,15 @@ func (e *Env) openValue(name string, f *parse.File, n *yaml.Node) (text string, 
 // addSecret marks text for redaction. It skips the outside.Withheld placeholder and vault ciphertext, whose many lines
 // would slow the redactor down.
 func (e *Env) addSecret(text string) {
-	if !strings.HasPrefix(text, "$") || text != outside.Withheld && !outside.IsVault([]byte(text)) {
+	if !isPlaceholder(text) {
 		e.secrets.Add(text)
+		e.rated.declared = entry.Put(e.rated.declared, text, true)
 	}
+}
+
+// isPlaceholder reports whether text stands for a secret that was not sent or not decrypted.
+func isPlaceholder(text string) bool {
+	return strings.HasPrefix(text, "$") && (text == outside.Withheld || outside.IsVault([]byte(text)))
 }
 
 // readEncrypted decrypts a value of the variable being evaluated. An error goes to found.Missing, so it is ignored if the

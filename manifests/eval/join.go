@@ -15,7 +15,7 @@ func (e *Env) Join(s, other *Scope, name string, items []any) {
 	found.Add(more)
 	joined := *a // copy, since a may be a default shared by all instances
 	joined.scope, joined.missing, joined.after, joined.wrong = s, slices.Clip(found.Missing), found.After, !isKnown || !isKnownToo
-	joined.value, joined.fileFacts, s.vars[name] = items, found.FileFacts, &joined
+	joined.value, joined.facts, s.vars[name] = items, found.Facts, &joined
 	names := settings.Unite(e.listSettingsOf(a), e.listSettingsOf(b))
 	e.settings.byVariable[&joined] = names
 }

@@ -101,7 +101,7 @@ func (e *Env) OpenSampleCall(f Frame, vars *yaml.Node, signature *model.Signatur
 	for _, p := range signature.Parameters {
 		if v := s.vars[p.Name]; p.IsRequired {
 			v.secret, v.isListed, v.isNull, v.required = false, false, false, false
-			v.given = given{value: makeSample(p, v.typ), by: "a sample", at: v.pos}
+			v.given = given{value: makeSample(p, v.typ), by: bySample, at: v.pos}
 		}
 	}
 	return s
@@ -159,7 +159,10 @@ func (e *Env) IsSecretParameter(vars *yaml.Node, name string) bool {
 }
 
 // HideText makes a secret of text.
-func (e *Env) HideText(text string) { e.hide(text) }
+func (e *Env) HideText(text string) { e.hideToken(text) }
+
+// bySample is the origin of the made-up value of a required parameter.
+const bySample = "a sample"
 
 // LookUpVariable returns the value of a variable in scope s as plain data. It returns false if there is no such value.
 func (e *Env) LookUpVariable(s *Scope, name string) (any, bool) {

@@ -16,9 +16,9 @@ var reference = model.Pattern(`^(?:\$\{\s*)?(\w+)\.(\w+)(?:\.\w+)*\s*\}?$`)
 // conventionalName matches the usual spelling of an environment variable, such as TOKEN or S3_KEY.
 var conventionalName = model.Pattern(`^(?:[A-Z]+|[A-Z][A-Z0-9]*(?:_+[A-Z0-9]+)+)$`)
 
-// checkUnhidden reports an entry of `secrets` that refers to a variable or a fact whose value stays visible. A path such as
-// env.TOKEN is an error. An expression or a single word gets a note, because it may name an environment variable that is
-// unset in this run. The message quotes the entry as written, because its evaluated text may be the secret.
+// checkUnhidden reports an entry of `secrets` that refers to a variable or a fact whose value stays visible. That is an
+// error, except for an expression, which may compute the name of an environment variable that is unset in this run.
+// The message quotes the entry as written, because its evaluated text may be the secret.
 func (e *Env) checkUnhidden(name model.Value) {
 	written := name.Text
 	if p := name.Placeholders; p != nil && len(p.Expressions) > 0 {
@@ -48,7 +48,7 @@ func (e *Env) checkUnhidden(name model.Value) {
 		suggestion += `; if its value is the name of an environment variable, write "` + strings.TrimSpace(expression) + ` + ''}"`
 	}
 	problem := subject.Problem(name.Pos, `"`+written+`" does not hide the `+kind+" "+target, suggestion)
-	if isPath {
+	if written == name.Text {
 		e.sink.Refuse(problem)
 		return
 	}

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/secret"
 )
 
 // A file is downloaded only if its checksum differs, so a changed URL with an unchanged checksum would be silently ignored.
@@ -25,7 +26,7 @@ var (
 	// signature matches the query of a signed URL, whose other parameters may differ on every run too.
 	signature = model.Pattern(`(?i)(^|&)[^=&]*(sig|credential|expires|jwt|hmac)[^=&]*=`)
 	// token matches a query parameter that is a credential.
-	token = model.Pattern(`(?i)(^|&)[^=&]*(token|key|auth|secret|passw)[^=&]*=[^&]*`)
+	token = model.Pattern(`(?i)(^|&)[^=&]*(` + secret.Words + `)[^=&]*=[^&]*`)
 )
 
 // Source returns a short hash that identifies the URL without revealing it. The query is included because it may select the

@@ -11,6 +11,9 @@ import (
 // redirectedOutput matches a redirection to a file, which a shell text writes and does not read.
 var redirectedOutput = model.Pattern(`>+\s*\S+`)
 
+// clockCommand matches a call of date with a format, and at most the option for UTC.
+var clockCommand = model.Pattern(`^(?:/usr)?(?:/bin/)?date(?: +(?:-u|--utc|-I\w*|--iso-8601\S*|\+[\w%:.-]*|'\+[^']*'|\+?"[\w%:. +-]*"|\+'[^']*'))*\s*$`)
+
 // readNamedFiles returns model.Reading.Files for the command of a fact: the words that name existing files in the project.
 func (c *command) readNamedFiles() map[string]string {
 	who, err := c.account()

@@ -52,8 +52,9 @@ type Options struct {
 	// KeyFiles returns the authorized_keys of all accounts. It is set together with EndsLogins.
 	KeyFiles func(ctx context.Context) []string
 	// IsOverSSH is set if the manifest's directory is a host's private copy of the project.
-	IsOverSSH   bool
-	RedactState model.Redactor // as in kit.Env
+	IsOverSSH      bool
+	RedactState    model.Redactor // as in kit.Env
+	RedactDeclared model.Redactor // the same
 	// HasSecrets reports whether Redact knows any secret, so that sources have to be searched. If nil, they always are.
 	HasSecrets func() bool
 	// ForbidsCopies reports whether the user has set undo to never. A replaced file then gets no backup unless it has

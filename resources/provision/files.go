@@ -179,9 +179,8 @@ func (s *server) makeMissing(c *change) (done bool, lost []string, err error) {
 	return done || made, nil, err
 }
 
-// confidential matches a line of a configuration, or of its diff, whose value is a
-// secret: a password or a token. A key that names a file does not match.
-var confidential = model.Pattern(`(?m)^([ +-]?[^=#\n]*(?i:pass|passwd|password|passphrase|secret|token|(?:api|secret|access)[_.-]?key)[ \t]*=[ \t]*)\S.*$`)
+// setting matches a line of a configuration, or of its diff. It captures the text before the value, the key and the value.
+var setting = model.Pattern(`(?m)^([ +-]?([^=#\n]*?)[ \t]*=[ \t]*)(\S.*)$`)
 
 // userinfo matches the user part of a URL: a name and a password,
 // or a token alone.
@@ -189,7 +188,14 @@ var userinfo = model.Pattern(`([A-Za-z][A-Za-z0-9+.-]*://)[^\s/]*@`)
 
 // redactConfiguration hides the secrets in a configuration, or in its diff.
 func redactConfiguration(text string) string {
-	text = confidential().ReplaceAllString(text, "${1}"+hidden)
+	text = setting().ReplaceAllStringFunc(text, func(line string) string {
+		match := setting().FindStringSubmatch(line)
+		namesFile := secret.RateName(match[2]) != secret.Token && secret.IsPath(match[3])
+		if secret.IsFieldName(match[2]) && !namesFile {
+			return match[1] + hidden
+		}
+		return line
+	})
 	return userinfo().ReplaceAllString(text, "${1}"+hidden+"@")
 }
 

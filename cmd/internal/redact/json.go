@@ -6,10 +6,8 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/secret"
 )
-
-// secretField matches the name of a JSON field that usually contains a secret, such as private_key or clientSecret.
-var secretField = model.Pattern(`(?i)(token|secret|pass(word|wd|phrase)|^pass|(api|account|access|secret|private)[-_]?key)s?$`)
 
 // WithFields returns the secret fields of the declared secrets, followed by the secrets themselves. It is for a caller that
 // builds its own redactor.
@@ -45,8 +43,8 @@ func appendFieldSecrets(values []string, node any, isSecret bool) []string {
 	case map[string]any:
 		for name, field := range node {
 			text, _ := field.(string)
-			isRegistryLogin := name == "auth" && len(text) >= minEnvironLength // a short value names a method, such as basic
-			values = appendFieldSecrets(values, field, isRegistryLogin || secretField().MatchString(name))
+			isSetting := (name == "auth" || name == "key") && !secret.IsLongEnough(text) // such as the method "basic"
+			values = appendFieldSecrets(values, field, secret.IsFieldName(name) && !isSetting)
 		}
 	}
 	return values

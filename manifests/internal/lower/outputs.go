@@ -66,7 +66,7 @@ func (l *lowering) evaluateOutput(key outputs.Key) outputs.Output {
 			found.Add(eval.Found{After: []model.Value{{Pos: in.folder.File.Pos(n), Text: id}}})
 		}
 	}
-	out.Missing, out.After, out.FileFacts = found.Missing, found.After, found.FileFacts
+	out.Missing, out.After, out.Facts = found.Missing, found.After, found.Facts
 	l.blame(since, in)
 	return out
 }

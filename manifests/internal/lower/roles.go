@@ -80,9 +80,6 @@ func (l *lowering) hidesValues(in *instance) bool {
 	return in.hasSensitiveCheck || slices.ContainsFunc(in.members, func(r *resource) bool { return added[r.index].Sensitive })
 }
 
-// secretName matches property names whose values reports mask, even if the type does not mark them as secret.
-var secretName = model.Pattern(`(?i)pass|secret|token|key|credential`)
-
 // maxValue limits the length of a reported value, because every changed resource of the role carries it. A longer value is
 // omitted, not truncated, because the redactor would miss a partial secret.
 const maxValue = 2000
@@ -103,7 +100,7 @@ func (in *instance) listGiven(hidesValues bool) (list []model.Given) {
 		_, isSwitch := v.(bool)
 		text := secret.HideCredentials(writeFlow(v))
 		switch {
-		case isSecret, hidesValues, !isSwitch && secretName().MatchString(name):
+		case isSecret, hidesValues, !isSwitch && secret.Mentions(name):
 			text = "***"
 		case v == nil, len(text) > maxValue:
 			text = "…"

@@ -39,13 +39,13 @@ func (k Key) String() string {
 
 // Output is the result of evaluating an output.
 type Output struct {
-	Value     any    // nil if there is no value
-	Absence   string // why Value is nil, if that is not an error
-	IsWrong   bool   // it depends on an unread fact, or has an error (reported, or in Missing)
-	Missing   model.Problems
-	After     []model.Value // the resources that a reader of the output must run after
-	Settings  []string
-	FileFacts []string // see eval.Found
+	Value    any    // nil if there is no value
+	Absence  string // why Value is nil, if that is not an error
+	IsWrong  bool   // it depends on an unread fact, or has an error (reported, or in Missing)
+	Missing  model.Problems
+	After    []model.Value // the resources that a reader of the output must run after
+	Settings []string
+	Facts    []string // see eval.Found
 
 	IsUndeclared bool   // the manifest has no such instance
 	Meant        string // id of an instance with a similar name

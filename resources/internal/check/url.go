@@ -84,12 +84,7 @@ func decodeStatuses(b *model.Body) (statuses []int) {
 	return statuses
 }
 
-var (
-	headerName = model.Pattern("^[A-Za-z0-9!#$%&'*+.^_`|~-]+$")
-	// secretHeader matches the names of headers that carry credentials. Other headers, such as Host, must not count as
-	// secrets, or their values would be redacted throughout the report.
-	secretHeader = model.Pattern(`(?i)auth|cookie|token|key|secret|passw`)
-)
+var headerName = model.Pattern("^[A-Za-z0-9!#$%&'*+.^_`|~-]+$")
 
 // minSecret is the minimum length of a secret that can be redacted.
 const minSecret = 4
@@ -107,7 +102,8 @@ func decodeHeader(b *model.Body) http.Header {
 			b.RefuseAt(h.Pos, "header", h.Key+" is given twice", "drop one of them")
 		}
 		header.Set(h.Key, text)
-		if secretHeader().MatchString(h.Key) && len(text) >= minSecret {
+		isSwitch := text == "true" || text == "false" // as for X-Bypass-Cache; it would be redacted throughout the report
+		if secret.Mentions(h.Key) && len(text) >= minSecret && !isSwitch {
 			b.Secrets = append(b.Secrets, text)
 		}
 	}

@@ -258,7 +258,11 @@ func (p *piece) Check(_ context.Context, ask model.Ask) (model.Decision, error) 
 		p.noteHeader(ask.Last.State)
 		d := f.Unchanged("as declared")
 		p.renew(&d, ask)
+		p.reportExposure(&d, f)
 		return d, nil
+	}
+	if err := p.checkExposure(f, r); err != nil {
+		return model.Decision{}, err
 	}
 	return p.decideChange(ask, f, r), nil
 }
@@ -271,8 +275,6 @@ func (p *piece) decideChange(ask model.Ask, f kit.File, r textedit.Result) model
 	d.Diff = p.editor.diff(f, r.Text, hidden, secrecy.hasSecret)
 	if isPrivate {
 		d.ShownDiff = kit.HideReadLines(d.Diff, p.isReplacement())
-	} else {
-		d.Note(p.noteExposure(f, r)...)
 	}
 	if !f.Exists && p.createsPrivate() {
 		for i := range d.Leaves {

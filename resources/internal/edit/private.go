@@ -1,10 +1,11 @@
 package edit
 
 import (
-	"path"
+	"errors"
 	"slices"
+	"strings"
 
-	"github.com/settle-cm/settle/model/disk"
+	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/resources/internal/kit"
 	"github.com/settle-cm/settle/resources/internal/textedit"
 )
@@ -24,7 +25,7 @@ func (p *piece) findSecrecy() secrecy {
 	if !ok {
 		pieces := p.editor.pieces[p.resolved]
 		found = secrecy{
-			hasSecret: slices.ContainsFunc(pieces, (*piece).containsSecret), isClosed: p.isInClosedDirectory(),
+			hasSecret: slices.ContainsFunc(pieces, (*piece).containsSecret), isClosed: kit.IsInClosedDirectory(p.editor.env.Disk, p.resolved, p.dir),
 			insertsSecret:   slices.ContainsFunc(pieces, (*piece).insertsSecret),
 			isKeptFromState: slices.ContainsFunc(pieces, (*piece).isKeptFromState),
 		}
@@ -42,26 +43,29 @@ func (p *piece) insertsSecret() bool {
 // createsPrivate reports whether a file that this edit creates gets mode 0600. A later edit may add the secret.
 func (p *piece) createsPrivate() bool { return p.create && p.findSecrecy().insertsSecret }
 
-// noteExposure returns a note if the edit writes a secret into an existing file. f must not be private.
-func (p *piece) noteExposure(f kit.File, r textedit.Result) []string {
-	if !f.Exists || r.Kind == textedit.Removed || !p.insertsSecret() {
-		return nil
-	}
-	return []string{"it has a secret, and everyone can read " + p.path +
-		`; declare a file resource for that path with mode: "0600", and set owner to the user who reads it`}
+// isExposed reports whether everyone can read the existing file, and no resource declares its mode.
+func (p *piece) isExposed(f kit.File) bool {
+	modes := p.editor.env.SecretFiles
+	return f.Exists && !f.Private && !modes.HasMode(p.path) && !modes.HasMode(p.resolved) && !p.findSecrecy().isClosed
 }
 
-// isInClosedDirectory reports whether a parent directory denies other users access to the file. Above the file's own
-// directory, directories that also contain the manifest are ignored, because projects often live in a private home.
-func (p *piece) isInClosedDirectory() bool {
-	const othersEnter = 0o001
-	for dir := path.Dir(p.resolved); dir != path.Dir(dir); dir = path.Dir(dir) {
-		if dir != path.Dir(p.resolved) && disk.IsWithin(p.dir, dir) {
-			break
-		}
-		if found, err := p.editor.env.Disk.Look(dir); err == nil && found.Kind == disk.Directory && found.Mode&othersEnter == 0 {
-			return true
-		}
+func (p *piece) describeExposure() string {
+	return "it has a secret, and everyone can read " + p.path + `; declare a file resource for that path with mode: "0600", ` +
+		`and set owner to the user who reads it; mode: "0644" keeps it readable`
+}
+
+// checkExposure refuses an edit that writes a secret into a file that everyone can read.
+func (p *piece) checkExposure(f kit.File, r textedit.Result) error {
+	if r.Kind == textedit.Removed || !p.insertsSecret() || !p.isExposed(f) {
+		return nil
 	}
-	return false
+	return errors.New(p.describeExposure())
+}
+
+// reportExposure adds a message to d if the unchanged text has a secret, and everyone can read it.
+func (p *piece) reportExposure(d *model.Decision, f kit.File) {
+	text := strings.TrimSpace(p.text)
+	if text != "" && p.insertsSecret() && strings.Contains(f.Text, text) && p.isExposed(f) {
+		kit.ReportExposure(d, p.describeExposure(), p.sensitive || p.value.InsertsSecret(p.editor.env.RedactDeclared))
+	}
 }

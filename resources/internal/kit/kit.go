@@ -43,8 +43,9 @@ type Env struct {
 	Root      bool           // settle runs as root
 	Setypes   *sync.Map      // maps a path to its declared SELinux type; may be nil
 	// RedactState is like Redact, but also removes undeclared tokens. It is nil unless the state travels.
-	RedactState model.Redactor
-	Login       string // the ssh user in a remote plan without --next-login; otherwise ""
+	RedactState    model.Redactor
+	RedactDeclared model.Redactor // see resources.World
+	Login          string         // the ssh user in a remote plan without --next-login; otherwise ""
 
 	TestsAccess, HasAccess func() bool                                                         // see resources.World
 	HandOver               func(ctx context.Context, isPreview bool) (isMeant, hasWorked bool) // see resources.World

@@ -1,9 +1,11 @@
 package kit
 
 import (
+	"path"
 	"strings"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/disk"
 )
 
 // Declared is a text that a resource writes into a file, beside the part of it that the manifest spells out.
@@ -30,6 +32,31 @@ func (d Declared) InsertsSecret(redact model.Redactor) bool {
 	}
 	isOnlySecret := strings.Trim(shown, "*\n") == "" // such as an encrypted value
 	return isOnlySecret || countHidden(d.text, shown) > countHidden(d.literal, redact.Redact(d.literal))
+}
+
+// ReportExposure adds the message about an existing file that has a secret, and that everyone can read. A secret that is not
+// declared gets only a warning until its next change, because its name may be all that is secret about it.
+func ReportExposure(d *model.Decision, message string, isDeclared bool) {
+	if isDeclared {
+		d.Unmet = append(d.Unmet, message)
+	} else {
+		d.Warn(message)
+	}
+}
+
+// IsInClosedDirectory reports whether a parent directory denies other users access to file. Above the file's own directory,
+// directories that also contain manifestDir are ignored, because projects often live in a private home.
+func IsInClosedDirectory(on disk.Functions, file, manifestDir string) bool {
+	const othersEnter = 0o001
+	for dir := path.Dir(file); dir != path.Dir(dir); dir = path.Dir(dir) {
+		if dir != path.Dir(file) && disk.IsWithin(manifestDir, dir) {
+			break
+		}
+		if found, err := on.Look(dir); err == nil && found.Kind == disk.Directory && found.Mode&othersEnter == 0 {
+			return true
+		}
+	}
+	return false
 }
 
 // countHidden returns how many bytes of text are missing from its redacted form.

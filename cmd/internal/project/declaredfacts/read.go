@@ -34,16 +34,14 @@ type Facts struct {
 	unrequested []model.Fact // see SetUnrequested
 
 	read []model.Fact    // the facts in Readings that this run read itself
+	used map[string]use  // by fact id; see NoteUses
 	due  map[string]bool // ids of resources that need a change, according to the plan before the run
 	runs map[string]bool // like due, plus commands that run but never report a change
 }
 
-// lateReader is implemented by the Spec of facts that support the `late` key.
-type lateReader interface{ IsLate() bool }
-
 // selectDue returns the resources that must still run before fact can be read, if it requires them.
 func (f *Facts) selectDue(fact model.Fact) map[string]bool {
-	if spec, ok := fact.Spec.(lateReader); ok && spec.IsLate() {
+	if fact.IsLate {
 		return f.runs
 	}
 	return f.due
@@ -74,7 +72,7 @@ func (f *Facts) ReadReady(ctx context.Context, list []model.Fact, planned []mode
 	for _, fact := range list {
 		due := f.selectDue(fact)
 		if ctx.Err() == nil && !slices.ContainsFunc(fact.After, func(id string) bool { return due[id] }) {
-			f.note(fact, fact.Spec.Read(ctx))
+			f.note(fact, f.readAgain(ctx, fact, nil))
 			hasRead = true
 		}
 	}
@@ -96,7 +94,7 @@ func (f *Facts) Read(ctx context.Context, ids []string, done map[string]model.Re
 			f.Blocked[fact.ID] = true
 			f.note(fact, model.Reading{Err: errors.New(fact.After[at] + " did not succeed")})
 		} else {
-			f.note(fact, fact.Spec.Read(ctx))
+			f.note(fact, f.readAgain(ctx, fact, done))
 		}
 	}
 	return hasRead

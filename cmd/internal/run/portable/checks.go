@@ -42,7 +42,7 @@ func (s *Secrets) ReferInCheck(form, key []byte) ([]byte, error) {
 	}
 	c := referringCheck{Digest: digest(form, key)}
 	text, dotenv := string(form), exec.ListCheckDotenv(form)
-	for _, v := range s.listVariables(dotenv) {
+	for _, v := range slices.DeleteFunc(s.listVariables(dotenv), func(v variable) bool { return v.isUnstored }) {
 		for n, quoted := range listForms(v.value) {
 			text = replaceOutsideReferences(text, quoted, fmt.Sprint(v.name, " ", n))
 		}
@@ -72,7 +72,7 @@ func ResolveCheck(form []byte, key func(create bool) []byte) ([]byte, error) {
 	for i := 1; i < len(parts); i += 2 {
 		name, number, _ := strings.Cut(parts[i], " ")
 		if resolve(name) == "" {
-			return nil, fmt.Errorf("its secret is not stored on this machine: set %s", trimPart(name))
+			return nil, fmt.Errorf("its secret is not stored on this machine: set %s", describeMissing(name))
 		}
 		n, _ := strconv.ParseUint(number, 10, 16) // the digest reveals a wrong number
 		if forms := listForms(resolve(name)); int(n) < len(forms) {

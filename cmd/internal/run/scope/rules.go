@@ -24,6 +24,8 @@ type Rules struct {
 	// OffersTerminalToUndo lets the commands of an automatic rollback read the terminal.
 	OffersTerminalToUndo bool
 
+	// RereadsFacts reads a fact again before its user if a resource has been applied in between; see walk/stale.go.
+	RereadsFacts bool
 	// SkipsAlerts runs no `alerts`.
 	SkipsAlerts bool
 	// SkipsFaultyCopies does not look for copies of catalogue roles that have a known fault.
@@ -45,7 +47,7 @@ func TaskRules() Rules {
 		ReleasesLockEarly: true, SharesStateWithCheckouts: true, SurvivesFullDisk: true,
 		IsAlwaysPartial: true, ImpliesFailFast: true,
 		VerifiesSelection: true, SkipsPlainUndo: true, KeepsOtherHolds: true, OffersTerminalToUndo: true,
-		SkipsAlerts: true, SkipsFaultyCopies: true, WarnsOfUnmet: true,
+		RereadsFacts: true, SkipsAlerts: true, SkipsFaultyCopies: true, WarnsOfUnmet: true,
 		PrintsNotesFirst: true, ShowsChecksAsCommands: true,
 		IsTask: true,
 	}

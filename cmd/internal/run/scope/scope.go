@@ -26,6 +26,8 @@ import (
 // Run is the shared data of one plan or apply.
 type Run struct {
 	HasApplied atomic.Bool // a resource has begun its change, so files may differ from the loaded manifest
+	// LastApplied is the id of the resource that has begun its change last. A task resets it for each name.
+	LastApplied atomic.Pointer[string]
 
 	fullDisk atomic.Pointer[error] // the first failed write that has not stopped the run; see full_disk.go
 

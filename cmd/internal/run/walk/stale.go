@@ -2,39 +2,47 @@ package walk
 
 import (
 	"bytes"
+	"context"
 	"fmt"
-	"maps"
 	"os"
 	"path/filepath"
-	"slices"
+	"sync"
 
+	"github.com/settle-cm/settle/cmd/internal/project/declaredfacts"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/engine"
-	"github.com/settle-cm/settle/providers/inputs"
 )
 
 // Templates and facts are read before the resources run. If a dependency then rewrites such a file, the resource would use the
 // previous content. Reading the file later is no fix, because a step may need the previous value, such as the version before
-// a bump. So the resource fails.
+// a bump. So the resource fails. A task also fails if the commands before it have changed a fact in any other way.
 
-// refuseStale returns a failure if the resource has a value from a file that has changed since settle read it, or nil. A closer
+// refuseStale returns a failure if the resource has a value that has changed since settle read it, or nil. A closer
 // is exempt, because it has to run once its opener has.
-func (w *Walk) refuseStale(t *engine.Node) *model.Result {
+func (w *Walk) refuseStale(ctx context.Context, t *engine.Node) *model.Result {
 	r := t.Resource
-	if len(r.Upstream) == 0 || r.IsCloser() || !w.run.HasApplied.Load() {
+	if r.IsCloser() || r.Origin.Template == "" && len(r.Origin.Facts) == 0 {
 		return nil
 	}
 	isIdle := r.IsRefreshOnly() && t.Ask.Refresh.Due == model.No
 	if isIdle || t.Ask.Progress.IsRepeated {
 		return nil
 	}
-	if reason := w.describeStale(r); reason != "" {
+	reason := w.describeStale(r)
+	if reason == "" && w.run.Rules.RereadsFacts {
+		reason = w.describeChangedFact(ctx, r)
+	}
+	if reason != "" {
 		return &model.Result{ID: t.ID, Status: model.Failed, Ignored: r.IgnoreFailure, Reason: reason}
 	}
 	return nil
 }
 
+// describeStale names a changed file from which r has a value, if r has dependencies. Otherwise it returns "".
 func (w *Walk) describeStale(r *model.Resource) string {
+	if len(r.Upstream) == 0 || !w.run.HasApplied.Load() {
+		return ""
+	}
 	p := w.run.Project
 	show := func(path string) string {
 		if name, err := filepath.Rel(p.Source.Dir, path); err == nil && filepath.IsLocal(name) {
@@ -45,14 +53,36 @@ func (w *Walk) describeStale(r *model.Resource) string {
 	if path := r.Origin.Template; path != "" && hasOtherContent(path, p.Files.Read[path]) {
 		return fmt.Sprintf("its template %s has changed since settle read it; apply again", show(path))
 	}
-	for _, id := range r.Origin.FileFacts {
-		versions := p.Facts.Readings[id].Files
-		for _, path := range slices.Sorted(maps.Keys(versions)) {
-			if inputs.ReadVersion(path) != versions[path] {
-				fact, _ := model.ParseRef(id)
-				return fmt.Sprintf("%s has changed since host.%s was read; give that fact require with the resource that writes the file, "+
-					"or require: [] for the previous value", show(path), fact.Name)
-			}
+	for _, id := range r.Origin.Facts {
+		reading := p.Facts.Readings[id]
+		if reading.HasMoment {
+			continue
+		}
+		if path := declaredfacts.FindChangedFile(reading); path != "" {
+			fact, _ := model.ParseRef(id)
+			return fmt.Sprintf("%s has changed since host.%s was read; give that fact require with the resource that writes the file, "+
+				"or require: [] for the previous value", show(path), fact.Name)
+		}
+	}
+	return ""
+}
+
+// factUse stands for the resources that need only one reading of a fact: the items of a loop that have the same dependencies.
+type factUse struct {
+	fact, upstream string
+	pos            model.Pos
+}
+
+// describeChangedFact names a fact of r that the resources before r have changed, or returns "".
+func (w *Walk) describeChangedFact(ctx context.Context, r *model.Resource) string {
+	last := w.run.LastApplied.Load()
+	for _, id := range r.Origin.Facts {
+		wasChanged := sync.OnceValue(func() bool { return last != nil && w.run.Project.Facts.WasChanged(ctx, id) })
+		stored, _ := w.reread.LoadOrStore(factUse{id, fmt.Sprint(r.Upstream), r.Pos}, wasChanged)
+		if wasChanged, _ = stored.(func() bool); last != nil && wasChanged() {
+			fact, _ := model.ParseRef(id)
+			return fmt.Sprintf("host.%s has another value after %s; give that fact require: %[2]s for the new value, "+
+				"or require: [] for the previous value", fact.Name, *last)
 		}
 	}
 	return ""

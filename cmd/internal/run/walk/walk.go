@@ -51,6 +51,7 @@ type Walk struct {
 	batches  batches
 	units    unitWatch
 	pruning  pruning
+	reread   sync.Map // see describeChangedFact
 
 	outcomes    model.Outcomes // the planned state, in a plan
 	secondNotes map[int]string // by node, why the second traversal rechecked it
