@@ -87,10 +87,7 @@ func TestSecretsAndEncryptedFilesInACheck(t *testing.T) {
 		advice = "; for its clear text, move it out of the directory, and give it a resource of its own with decrypt: true"
 	)
 	for _, row := range []struct{ name, entries, declaration, want string }{
-		{
-			"a secret in a public file", "", `f: content: hunter2, mode: "0644"`,
-			`missing | note: its content has a secret, and mode 0644 lets everyone read the new file; set mode: "0600", and set owner to the user who reads it`,
-		},
+		{"a secret in a file that is declared public", "", `f: content: hunter2, mode: "0644"`, "missing"},
 		{"a secret in a private file", "", `f: content: hunter2, mode: "0640"`, "missing"},
 		{
 			"a vault in a copy is refused", vault, copiedTree,

@@ -47,6 +47,12 @@ var secretPlaces = []secretPlace{
 	{"inherited", `exec: [inherited: {command: printenv LOGIN, undo: printenv LOGIN}]`},
 	{"guessed", `exec: [guessed: {command: printenv NPM_TOKEN, logoutput: true, undo: skip}]`},
 	{"given", `exec: [given: {command: "echo ${var.api_token}", logoutput: true, undo: "echo ${var.api_token}"}]`},
+	{"inserted", `file: [inserted: {path: ../live/inserted, content: "${env.DEPLOY_TOKEN}"}]`},
+	{"probable", `exec: [probable: {command: "echo ${env.DB_PASS}", logoutput: true, undo: "echo ${env.DB_PASS}"}]`},
+	{"default", `exec: [default: {command: "echo ${var.signing}", logoutput: true, undo: "echo ${var.signing}"}]`},
+	{"dotenv", `exec: [dotenv: {command: "printenv FILED_TOKEN FILED_KEY", logoutput: true, undo: "echo ${env.FILED_TOKEN} ${env.FILED_KEY}"}]`},
+	{"values", `exec: [values: {command: "echo ${var.db_password} ${var.db_pwd}", logoutput: true, undo: "echo ${var.db_password} ${var.db_pwd}"}]`},
+	{"address", `exec: [address: {command: "echo ${env.DATABASE_URL}", logoutput: true, undo: printenv DATABASE_URL}]`},
 	{"own", `exec: [own: {command: "echo Zqownx0Kw7-key", environment: {API_KEY: Zqownx0Kw7-key}, undo: skip}]`},
 	{"stdin", `exec: [stdin: {command: cat, stdin: "SECRET", logoutput: true, undo: skip}]`},
 	{"mask", `exec: [mask: {command: cat mask.txt, logoutput: true, undo: skip}]`},
@@ -59,6 +65,8 @@ var secretPlaces = []secretPlace{
 // exists, and the check fails if the version is "broken".
 const secretManifest = `name: places
 secrets: [LOGIN]
+dotenv: .env
+vars_from: values.yaml
 defaults:
   exec: {environment: {VERSION: "${var.version}"}}
 facts:
@@ -72,6 +80,9 @@ checks:
 vars:
   version: {required: true}
   api_token: ""
+  db_password: ""
+  db_pwd: ""
+  signing: ${env.SIGNING_KEY}
 %s
 resources:
   - file: [version: {path: ../live/version, content: "${var.version}"}]
@@ -119,13 +130,14 @@ func TestNoSecretLeavesTheMachine(t *testing.T) {
 	states := []struct{ dir, variables string }{
 		{"project/.settle-state", "CI=true GITLAB_CI=true"},
 		{"cache", "CI=true"},
+		{"cache", "CI=true GITHUB_ACTIONS=true GITHUB_RUN_ID=7"},
 		{"project/state", ""},
 	}
-	for seed := range tier.Choose[uint64](1, 3) {
+	for seed := range tier.Choose[uint64](1, 4) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()
 			h := &secretHistory{t: t, dir: t.TempDir(), random: rand.New(rand.NewPCG(seed, 5)), isSearched: map[string]bool{}}
-			state := states[seed%3]
+			state := states[seed]
 			h.state, h.variables = filepath.Join(h.dir, state.dir), strings.Fields(state.variables)
 			h.prepare()
 			h.deploy()
@@ -178,8 +190,12 @@ func (h *secretHistory) prepare() {
 	h.write("project/mask.txt", "::add-mask::Zqmaskx0Kw7\nZqmaskx0Kw7\n")
 	h.write("project/hidden.txt", "Zqhiddenx0Kw7\n")
 	h.write("live/foreign", "written by hand\n")
-	h.write("live/lines", "user=ana\n")
-	h.write("live/blocks", "user=ana\n")
+	for _, path := range []string{"live/lines", "live/blocks"} {
+		h.write(path, "user=ana\n")
+		if err := os.Chmod(filepath.Join(h.dir, path), 0o600); err != nil {
+			h.t.Fatal(err)
+		}
+	}
 	h.write("out/.keep", "")
 	h.places = slices.Clone(secretPlaces)
 	h.random.Shuffle(len(h.places), func(i, j int) { h.places[i], h.places[j] = h.places[j], h.places[i] })
@@ -205,7 +221,7 @@ func (h *secretHistory) run(arguments string) int {
 	cmd.Env = append(os.Environ(), "HOME="+filepath.Join(h.dir, "home"), "XDG_STATE_HOME="+filepath.Join(h.dir, "home/state"),
 		"SETTLE_STATE_DIR="+h.state, "SETTLE_VAR_version="+fmt.Sprint(h.release), "LOGIN="+h.secret("inherited"),
 		"NPM_TOKEN="+fmt.Sprintf("Zqguessedx%dKw7", h.release))
-	cmd.Env = append(cmd.Env, h.variables...)
+	cmd.Env = slices.Concat(cmd.Env, h.variables, h.giveUndeclared())
 	takesFlags := slices.Contains([]string{"apply", "plan"}, cmd.Args[1]) && !strings.Contains(arguments, "--plan")
 	for _, place := range secretPlaces {
 		if value := place.name + "=" + h.secret(place.name); takesFlags && h.random.IntN(3) == 0 {
@@ -217,11 +233,23 @@ func (h *secretHistory) run(arguments string) int {
 	h.giveToken(cmd, takesFlags)
 	out, _ := cmd.CombinedOutput() // the caller tests the exit code
 	h.t.Logf("$ settle %s", arguments)
-	h.output = string(out)
+	h.output = maskCommand.ReplaceAllString(string(out), "")
 	h.search("the output", h.output)
 	h.searchFiles(h.state)
 	h.searchFiles(filepath.Join(h.dir, "out"))
 	return cmd.ProcessState.ExitCode()
+}
+
+// maskCommand matches a line that sends a secret to GitHub's runner, which omits the line from its log.
+var maskCommand = regexp.MustCompile(`(?m)^::add-mask::.*$`)
+
+// giveUndeclared writes the files with the secrets that only their names reveal, and returns such environment variables.
+func (h *secretHistory) giveUndeclared() []string {
+	fill := func(text string) string { return strings.ReplaceAll(text, "#", fmt.Sprint(h.release)) }
+	h.write("project/.env", fill("FILED_TOKEN=Zqdotenvx#Kw7\nFILED_KEY=Zqdotenvkeyx#Kw7\n"))
+	h.write("project/values.yaml", fill("db_password: Zqvaluesx#Kw7\ndb_pwd: Zqvaluespwdx#Kw7\n"))
+	return strings.Fields(fill("DEPLOY_TOKEN=Zqinsertedx#Kw7 DB_PASS=Zqprobablex#Kw7 SIGNING_KEY=Zqdefaultx#Kw7 " +
+		"DATABASE_URL=postgres://app:Zqaddressx#Kw7@db/shop"))
 }
 
 // giveToken sets api_token, which is not declared as a secret. Only plan and apply get it, so undo cannot guess it.
