@@ -205,7 +205,7 @@ func (k *linker) hideSecrets(t *recipe, values map[string]string) map[string]str
 		isAbsent := func(known string) bool { return !strings.Contains(text, known) }
 		tokens := slices.DeleteFunc(k.listSecrets(name+"="+text, secret.Token), isAbsent)
 		for _, token := range tokens {
-			k.env.HideText(token)
+			k.env.HideToken(token)
 		}
 		contained := slices.DeleteFunc(slices.Concat(k.env.SecretValues(k.Secrets), k.listSecrets(name+"="+text, secret.Probable)), isAbsent)
 		redactor, _ := secret.New(contained)

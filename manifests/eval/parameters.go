@@ -158,9 +158,6 @@ func (e *Env) IsSecretParameter(vars *yaml.Node, name string) bool {
 	return e.listed[name]
 }
 
-// HideText makes a secret of text.
-func (e *Env) HideText(text string) { e.hideToken(text) }
-
 // bySample is the origin of the made-up value of a required parameter.
 const bySample = "a sample"
 

@@ -6,7 +6,9 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/manifests/internal/secretparts"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/condition"
 	"github.com/settle-cm/settle/model/environ"
 	"github.com/settle-cm/settle/model/secret"
 	"github.com/settle-cm/settle/model/value"
@@ -17,50 +19,100 @@ import (
 
 // ratedValues has the values that expressions have read from outside the manifest, and that may be secrets.
 type ratedValues struct {
-	tokens    entry.Secrets   // the secrets that only their name has declared
-	declared  map[string]bool // the other secrets
-	variables entry.Secrets   // see RatedVariables
-	unstored  map[string]string
+	tokens    entry.Secrets     // the secrets that only their name has declared
+	declared  map[string]bool   // the other secrets
+	variables entry.Secrets     // see RatedVariables
+	unstored  map[string]string // see UnstoredEnviron; the names by their values
+
+	probable    entry.Secrets     // see ProbableSecrets
+	credentials entry.Secrets     // of URLs, which are hidden only inside a URL
+	known       secretparts.Known // finds the results that derive from probable
 }
 
-// hideToken makes text a secret of the manifest.
-func (e *Env) hideToken(text string) {
+// HideToken makes text a secret of the manifest that is not declared as one.
+func (e *Env) HideToken(text string) {
 	e.rated.tokens.Add(text)
 	e.secrets.Add(text)
 }
 
-// rateGiven rates the value that a variable has got from a flag, the environment or a file. The key of a map is the name of
-// its value.
+// rate hides text according to its level, and the credentials of its URLs. It reports whether it has hidden anything.
+func (e *Env) rate(text string, level secret.Level) bool {
+	switch level {
+	case secret.Token:
+		e.HideToken(text)
+	case secret.Probable:
+		e.rated.probable.Add(text)
+	case secret.Plain:
+	}
+	all := secret.ListCommandCredentials(text)
+	for _, credentials := range all {
+		e.rated.credentials.Add(credentials)
+		for _, token := range secret.ListTokens(credentials) {
+			e.HideToken(token)
+		}
+	}
+	return level != secret.Plain || len(all) > 0
+}
+
+// rateGiven rates the value that a variable has got from a flag, the environment or a file.
 func (e *Env) rateGiven(name string, given any) {
+	if text, isText := value.Text(given); !isText {
+		e.rateEntries(name, given, false)
+	} else if !isPlaceholder(text) && e.rate(text, secret.Rate(name, text)) {
+		e.rated.variables.Add(name + "=" + text)
+	}
+}
+
+// rateEntries rates the strings in a map or a list. The key of a map is the name of its value. inSecrets is set directly
+// below a name such as `passwords`, where the keys are users or services.
+func (e *Env) rateEntries(name string, given any, inSecrets bool) {
 	switch given := given.(type) {
 	case value.Map:
 		for _, field := range given {
-			e.rateGiven(name+"."+field.Key, field.Value)
+			e.rateEntries(field.Key, field.Value, secret.IsPasswordName(name) && secret.IsFieldName(name))
 		}
 	case []any:
 		for _, item := range given {
-			e.rateGiven(name, item)
+			e.rateEntries(name, item, inSecrets)
 		}
 	default:
 		text, _ := value.Text(given)
-		level := secret.Rate(name[strings.LastIndexByte(name, '.')+1:], text)
-		if level == secret.Plain || isPlaceholder(text) {
-			return
+		level := secret.Plain
+		if name != "key" { // as in {key: max_connections, value: 100}
+			level = secret.Rate(name, text)
 		}
-		if e.rated.variables.Add(name + "=" + text); level == secret.Token {
-			e.hideToken(text)
+		if inSecrets {
+			level = max(level, secret.Rate("pass", text))
+		}
+		if !isPlaceholder(text) {
+			e.rate(text, level)
 		}
 	}
 }
 
-// rateEnviron rates an environment variable. A long value with an ordinary name may be a secret too, so it is not stored.
+// rateEnviron rates an environment variable. A long value with an ordinary name may be a secret too, so it is not stored. The
+// name of a release is stored, because the job that rolls the release back has another one.
 func (e *Env) rateEnviron(name, text string) {
-	switch {
-	case secret.Rate(name, text) == secret.Token:
-		e.hideToken(text)
-	case secret.IsLongEnough(text) && !secret.IsPath(text) && !environ.IsOfSession(name) && !environ.IsOfJob(name):
+	level := secret.Rate(name, text)
+	e.rate(text, level)
+	isPublic := secret.IsPath(text) || environ.IsOfSession(name) || environ.IsOfJob(name) || environ.IsOfRelease(name)
+	if level == secret.Probable || level == secret.Plain && secret.IsLongEnough(text) && !isPublic {
 		e.rated.unstored = entry.Put(e.rated.unstored, text, name)
 	}
+}
+
+// runWithSecrets runs an expression, and hides the parts of its result that derive from a secret or a probable secret.
+func (e *Env) runWithSecrets(c *condition.Condition, code string) (any, error) {
+	result, err := e.hidden.Run(c, code, &e.secrets)
+	if err == nil && len(e.rated.probable.Values()) > 0 {
+		e.rated.known.Follow(c, code, result, &e.rated.probable)
+	}
+	return result, err
+}
+
+// ProbableSecrets returns the values that output and the state must not show, although they are no secrets of the manifest.
+func (e *Env) ProbableSecrets() []string {
+	return slices.Concat(e.rated.probable.Values(), e.rated.credentials.Values())
 }
 
 // containsUnstored reports whether text has a value of UnstoredEnviron.
@@ -78,7 +130,7 @@ func (e *Env) ListTokens() []string {
 	return slices.DeleteFunc(slices.Clone(e.rated.tokens.Values()), func(text string) bool { return e.rated.declared[text] })
 }
 
-// RatedVariables returns the given variables whose names suggest a secret, as NAME=VALUE.
+// RatedVariables returns the given variables that have a token or a probable secret, as NAME=VALUE.
 func (e *Env) RatedVariables() []string { return e.rated.variables.Values() }
 
 // UnstoredEnviron returns model.Manifest.Unstored.

@@ -39,14 +39,20 @@ var (
 	secretInside = model.Pattern(`SECRET|PASSWORD|(?:^|_)(?:TOKEN|API_?KEY|PRIVATE_KEY)_`)
 	anyWord      = model.Pattern(`(?i)` + Words)
 
-	publicName = model.Pattern(`(?:^|[_.-])(?:PUBLIC|PUBLISHABLE|PUB)(?:[_.-]|KEY)`)
-	neverShown = model.Pattern(`SECRET|PASS|PRIVATE`)
+	publicName    = model.Pattern(`(?:^|[_.-])(?:PUBLIC|PUBLISHABLE|PUB)(?:[_.-]|KEY)`)
+	publicKeyName = model.Pattern(`(?i)pub(?:lic|lishable)?[_.-]?keys?$`)
+	privateName   = model.Pattern(`SECRET|PASS|PRIVATE`)
+	passwordName  = model.Pattern(`(?i)secret|pass|pwd|token`)
 	// settingName matches the names that describe a secret, and the keys that identify something.
-	settingName = model.Pattern(`(?:_(?:NAME|HEADER|TYPE|FILE|PATH|DIR|ARN)|BYPASS|(?:PROJECT|STEP|GROUP|CACHE|SORT|PARTITION|SITE)_?KEY)$`)
+	settingName = model.Pattern(`(?:_(?:NAME|HEADER|TYPE|FILE|PATH|DIR|ARN|ENV|EXPIRY)|BYPASS|(?:PROJECT|ISSUE|STEP|GROUP|CACHE|SORT|PARTITION|SITE)_?KEY)$`)
 
-	pathValue = model.Pattern(`^(?:(?:~|\.\.?|/[a-z_.-]{2,}|/Users|/Volumes)/\S*|[\w./-]+\.(?:pem|key|crt|json|p12|pub|gpg|asc|txt))$`)
-	publicKey = model.Pattern(`^(?:(?:sk-)?(?:ssh|ecdsa)-\S+ AAAA|age1|-----BEGIN (?:PGP )?PUBLIC)`)
-	urlValue  = model.Pattern(`^[a-z][a-z0-9+.-]*://\S*$`)
+	pathValue = model.Pattern(`^(?:(?:~|\.\.?|/[a-z_.-]{2,}|/Users|/Volumes)/\S*|[\w.-]+\.(?:pem|key|crt|json|p12|pub|gpg|asc|txt)|` +
+		`[\w.-]+(?:/[\w.-]+)+\.[a-z][a-z\d]{1,3})$`)
+	// objectName matches a value that names a secret, as in image_pull_secret: registry-credentials.
+	objectName   = model.Pattern(`^[a-z]+(?:[.-][a-z]+)+$`)
+	numberedWord = model.Pattern(`^[A-Za-z]+\d+$`)
+	publicKey    = model.Pattern(`^(?:(?:sk-)?(?:ssh|ecdsa)-\S+ AAAA|age1|-----BEGIN (?:PGP )?PUBLIC)`)
+	urlValue     = model.Pattern(`^[a-z][a-z0-9+.-]*://\S*$`)
 )
 
 // RateName returns the highest level that a value with this name can have. Case does not matter.
@@ -55,7 +61,7 @@ func RateName(name string) Level {
 		return Plain
 	}
 	name = strings.ToUpper(name)
-	isPublic := publicName().MatchString(name) && !neverShown().MatchString(name)
+	isPublic := publicName().MatchString(name) && !privateName().MatchString(name)
 	switch isToken := tokenName().MatchString(name); {
 	case isToken && !isPublic:
 		return Token
@@ -73,13 +79,13 @@ func RateName(name string) Level {
 func Rate(name, value string) Level {
 	value = strings.TrimSpace(value)
 	isLong := IsLongEnough(value)
-	if !isLong && !isShortPassword(value) {
+	if !isLong && (!isShortPassword(value) || !IsPasswordName(name)) {
 		return Plain
 	}
 	switch level := RateName(name); {
-	case level == Token && isLong && !IsPath(value):
+	case level == Token && isLong && !refersToSecret(name, value):
 		return Token
-	case level == Token && isLong: // the path may be the secret itself, by chance
+	case level == Token && isLong: // the value may be the secret itself, by chance
 		return Probable
 	case level == Plain, IsPath(value), publicKey().MatchString(value):
 		return Plain
@@ -89,16 +95,25 @@ func Rate(name, value string) Level {
 	return Probable
 }
 
+// refersToSecret reports whether value looks like the path or the name of a secret that is stored elsewhere.
+func refersToSecret(name, value string) bool {
+	return IsPath(value) || strings.HasSuffix(strings.ToUpper(name), "SECRET") && objectName().MatchString(value)
+}
+
+// IsPasswordName reports whether a name suggests a credential. A name such as S3_KEY may identify an object instead.
+func IsPasswordName(name string) bool { return passwordName().MatchString(name) }
+
 // IsLongEnough reports whether value has TokenLength characters. An unexpanded GitHub expression does not count, because the
 // warning about it has to stay readable.
 func IsLongEnough(value string) bool {
 	return utf8.RuneCountInString(strings.TrimSpace(value)) >= TokenLength && !strings.HasPrefix(value, "${{")
 }
 
-// isShortPassword reports whether value has at least eight characters, with a letter and a digit.
+// isShortPassword reports whether value has at least eight characters, with a letter and a digit. A word with a number, such as
+// postgres16, is too likely to occur in other output.
 func isShortPassword(value string) bool {
 	const shortest = 8
-	return len(value) >= shortest && !strings.HasPrefix(value, "${{") &&
+	return len(value) >= shortest && !strings.HasPrefix(value, "${{") && !numberedWord().MatchString(value) &&
 		strings.ContainsFunc(value, unicode.IsDigit) && strings.ContainsFunc(value, unicode.IsLetter)
 }
 
@@ -107,7 +122,7 @@ func IsPath(value string) bool { return pathValue().MatchString(value) }
 
 // IsFieldName reports whether a field of a document that has secrets, such as clientSecret, is a secret at any length.
 func IsFieldName(name string) bool {
-	return secretEnding().MatchString(name) && RateName(name) != Plain
+	return secretEnding().MatchString(name) && !publicKeyName().MatchString(name) && !settingName().MatchString(strings.ToUpper(name))
 }
 
 // Mentions reports whether text contains one of Words. It is for places where hiding too much affects little else, such as

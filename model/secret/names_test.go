@@ -15,14 +15,14 @@ func TestRate(t *testing.T) {
 		},
 		Probable: {
 			"DB_PASS", "MYSQL_PWD", "DEPLOY_KEY", "SECRET_KEY_BASE", "apiKey", "GH_PAT", "TOKEN_PROD", "SIGNING_KEY_BASE64", "APP_SALT",
-			"DB_PASSWORD=hunter42", "NEXT_PUBLIC_MAP_TOKEN", "tls_private_key=/etc/ssl/private/app.key",
+			"DB_PASSWORD=S3cr3t!pw", "image_pull_secret=registry-credentials", "NEXT_PUBLIC_MAP_TOKEN", "tls_private_key=/etc/ssl/private/app.key",
 			"SLACK_WEBHOOK_URL=https://hooks.example.org/T0/B0/k7Qm",
 		},
 		Plain: {
 			"POSTGRES_PASSWORD=postgres", "DB_PASS=12345678", "NPM_TOKEN=${{ secrets.NPM_TOKEN2 }}", "PWD", "OLDPWD", "GIT_AUTHOR_NAME",
 			"STRIPE_PUBLISHABLE_KEY", "VAPID_PUBLIC_KEY", "SONAR_PROJECT_KEY", "SECRET_NAME", "AWS_ACCESS_KEY_ID", "PROXY_BYPASS",
 			"ssh_key=ssh-ed25519 AAAAC3Nza", "SSH_KEY=~/.ssh/id_ed25519", "GOOGLE_APPLICATION_CREDENTIALS=keys/account.json",
-			"proxy_pass=http://127.0.0.1:8080",
+			"proxy_pass=http://127.0.0.1:8080", "POSTGRES_PASSWORD=postgres16", "S3_KEY=releases/app-1.2.3.tar", "ITEM_KEY=PROJ-1234",
 		},
 	} {
 		for _, pair := range pairs {

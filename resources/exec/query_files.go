@@ -11,8 +11,18 @@ import (
 // redirectedOutput matches a redirection to a file, which a shell text writes and does not read.
 var redirectedOutput = model.Pattern(`>+\s*\S+`)
 
-// clockCommand matches a call of date with a format, and at most the option for UTC.
-var clockCommand = model.Pattern(`^(?:/usr)?(?:/bin/)?date(?: +(?:-u|--utc|-I\w*|--iso-8601\S*|\+[\w%:.-]*|'\+[^']*'|\+?"[\w%:. +-]*"|\+'[^']*'))*\s*$`)
+const dateCall = `(?:\w+=\S+ +)*(?:/usr)?(?:/bin/)?date(?: [^$|;&<()\x60\n]*)?`
+
+var (
+	// clockCommand matches a call of date, and a call of echo or printf whose only substitutions are such calls.
+	clockCommand = model.Pattern(`^(?:` + dateCall + `|(?:echo|printf) (?:[^$|;&<\x60\n]*\$\(` + dateCall + `\))+[^$|;&<\x60\n]*)\s*$`)
+	fileOption   = model.Pattern(` (?:-[a-z]*[rf]|--reference|--file)\b`)
+)
+
+// isClock reports whether a command only prints the time, and not the time of a file.
+func isClock(text string) bool {
+	return clockCommand().MatchString(text) && !fileOption().MatchString(text)
+}
 
 // readNamedFiles returns model.Reading.Files for the command of a fact: the words that name existing files in the project.
 func (c *command) readNamedFiles() map[string]string {

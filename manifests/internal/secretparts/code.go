@@ -13,9 +13,15 @@ func (k *Known) Run(c *condition.Condition, code string, secrets *entry.Secrets)
 	if err != nil {
 		return nil, k.HideCause(c, err, secrets)
 	}
+	k.Follow(c, code, result, secrets)
+	return result, nil
+}
+
+// Follow adds to secrets the parts of an expression's result that derive from a secret.
+func (k *Known) Follow(c *condition.Condition, code string, result any, secrets *entry.Secrets) {
 	masked, hasSecret := k.maskInputs(c, secrets)
 	if !hasSecret {
-		return result, nil
+		return
 	}
 	other, _ := c.ValueOf(masked) // if this fails, the whole result counts as secret
 	for _, text := range Secrets(result, other, code, masked) {
@@ -27,7 +33,6 @@ func (k *Known) Run(c *condition.Condition, code string, secrets *entry.Secrets)
 			secrets.Add(part)
 		}
 	}
-	return result, nil
 }
 
 func (k *Known) maskInputs(c *condition.Condition, secrets *entry.Secrets) (map[string]any, bool) {

@@ -35,7 +35,7 @@ func (d Declared) InsertsSecret(redact model.Redactor) bool {
 }
 
 // ReportExposure adds the message about an existing file that has a secret, and that everyone can read. A secret that is not
-// declared gets only a warning until its next change, because its name may be all that is secret about it.
+// declared gets only a warning until its next change, because settle has only guessed it from its name.
 func ReportExposure(d *model.Decision, message string, isDeclared bool) {
 	if isDeclared {
 		d.Unmet = append(d.Unmet, message)

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
+	"strings"
 	"sync"
 
 	"github.com/settle-cm/settle/cmd/internal/project/declaredfacts"
@@ -80,12 +82,34 @@ func (w *Walk) describeChangedFact(ctx context.Context, r *model.Resource) strin
 		wasChanged := sync.OnceValue(func() bool { return last != nil && w.run.Project.Facts.WasChanged(ctx, id) })
 		stored, _ := w.reread.LoadOrStore(factUse{id, fmt.Sprint(r.Upstream), r.Pos}, wasChanged)
 		if wasChanged, _ = stored.(func() bool); last != nil && wasChanged() {
-			fact, _ := model.ParseRef(id)
-			return fmt.Sprintf("host.%s has another value after %s; give that fact require: %[2]s for the new value, "+
-				"or require: [] for the previous value", fact.Name, *last)
+			return w.adviseOnChangedFact(r, id, *last)
 		}
 	}
 	return ""
+}
+
+// adviseOnChangedFact returns the reason why r fails. Any dependency may have changed the fact, so the advice names them all,
+// or else the resource that has run last. If other commands use the fact, `require` would give them these dependencies too.
+func (w *Walk) adviseOnChangedFact(r *model.Resource, id, last string) string {
+	var before []string
+	for _, e := range r.Upstream {
+		if e.On < len(w.declared) {
+			before = append(before, w.declared[e.On].ID())
+		}
+	}
+	required := last
+	if len(before) > 1 {
+		required = "[" + strings.Join(before, ", ") + "]"
+	} else if len(before) == 1 {
+		required = before[0]
+	}
+	remedy := "give it"
+	if slices.ContainsFunc(w.whole.Resources, func(other model.Resource) bool { return other.Pos != r.Pos && slices.Contains(other.Origin.Facts, id) }) {
+		remedy = "use a second fact with"
+	}
+	fact, _ := model.ParseRef(id)
+	return fmt.Sprintf("host.%s has another value after %s; for the previous value, give that fact require: []; for the new value, %s require: %s",
+		fact.Name, required, remedy, required)
 }
 
 // hasOtherContent reports whether path is a regular file whose content differs. A template of the library is not on the disk,
