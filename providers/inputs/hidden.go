@@ -13,8 +13,8 @@ import (
 	"github.com/bmatcuk/doublestar/v4"
 )
 
-// A pattern that ends in ** also counts the hidden files that git does not ignore. They have a digest of their own, because
-// Found.Sum is in the journal, and any other value there runs the command again.
+// A pattern that ends in ** also counts hidden files, except in the hidden directories that git ignores. They have a digest of
+// their own, because Found.Sum is in the journal, and any other value there runs the command again.
 
 // hiddenSuffix follows the id of a command in the key of its stored hidden files.
 const hiddenSuffix = "\x00hidden"
@@ -22,17 +22,7 @@ const hiddenSuffix = "\x00hidden"
 // uncountedNames matches git's data, and the files that editors, macOS and settle leave beside the sources.
 const uncountedNames = "{.git,.DS_Store,._*,.*.sw[a-p],.sw[a-p],.*.kate-swp,.#*,.*~,.*.settle-*}"
 
-// GitStatus is how git treats a hidden file or directory.
-type GitStatus uint8
-
-// The values of GitStatus. A directory is ignored if git lists no file in it.
-const (
-	OutsideGit GitStatus = iota
-	Ignored
-	Unignored
-)
-
-// HiddenPath is the argument of Memory.ReadGitStatus.
+// HiddenPath is the argument of Memory.IsIgnored.
 type HiddenPath struct {
 	Path string // absolute
 	Base string // the absolute directory in which the pattern starts
@@ -45,7 +35,7 @@ func CoversHidden(glob string) bool {
 }
 
 // MatchHidden reports whether the final ** of a glob reaches a hidden file, or a file in a hidden directory. name is relative to
-// the start of the glob. The file counts unless git ignores it.
+// the start of the glob. The file counts unless git ignores its hidden directory.
 func MatchHidden(glob, name string) bool {
 	elements := strings.Split(name, "/")
 	if !CoversHidden(glob) || slices.ContainsFunc(elements, isUncounted) {
@@ -119,7 +109,7 @@ func (w *walker) newHiddenScan(view int) *hiddenScan {
 	return &hiddenScan{query: w.Query, view: view, entries: w.hidden}
 }
 
-// findHidden implements Found.FindHidden. The result has Sum, Compared, Changes, More, Reread, Remember and SumExcept.
+// findHidden implements Found.FindHidden. The result has Sum, KnownSum, Compared, Changes, More, Reread, Remember and SumExcept.
 func (m *Memory) findHidden(ctx context.Context, q Query, s *scan) (Found, error) {
 	q.ID += hiddenSuffix
 	stored, h := m.recallList(&q), s.hidden
@@ -131,32 +121,29 @@ func (m *Memory) findHidden(ctx context.Context, q Query, s *scan) (Found, error
 		h = &hiddenScan{query: q}
 	}
 	h.once.Do(func() { h.err = h.read(ctx, m.listHiddenFiles(ctx, h, s.files), last().files) })
-	found := Found{Sum: h.sum, Compared: h.sum, Remember: func() { m.rememberList(&q, h.encoded) }}
+	found := Found{Sum: h.sum, KnownSum: h.sum, Compared: h.sum, Remember: func() { m.rememberList(&q, h.encoded) }}
 	found.SumExcept = h.sumExcept(&q)
 	if h.encoded != stored {
 		found.Compared, found.Reread = last().sum, true
 		found.Changes, found.More = compare(last().files, h.files, "is gone")
+		isNew := func(f file) bool { return !hasPath(last().files, f.path) }
+		found.KnownSum = sumList(q.Key, slices.DeleteFunc(slices.Clone(h.files), isNew))
 	}
 	return found, h.err
 }
 
-// listHiddenFiles returns the sorted files at and below the entries of h, without those in visible. Outside git it enters no
-// directory, because nothing distinguishes a tool's cache from sources there.
+// listHiddenFiles returns the sorted files at and below the entries of h, without those in visible. It enters no directory
+// that git ignores, because such a directory is usually a tool's cache.
 func (m *Memory) listHiddenFiles(ctx context.Context, h *hiddenScan, visible []file) (files []file) {
 	w := &walker{Query: h.query, dirs: map[string][]fs.DirEntry{}}
 	for queue := slices.Clip(h.entries); len(queue) > 0; queue = queue[1:] {
-		entry, status := queue[0], OutsideGit
-		if hasPath(visible, entry.path) {
-			continue
-		}
+		entry := queue[0]
 		name := path.Clean(absolute(w.Dir, entry.path))
-		if m.ReadGitStatus != nil {
-			status = m.ReadGitStatus(ctx, HiddenPath{name, path.Clean(absolute(w.Dir, entry.base)), h.view})
-		}
-		if !entry.isDir && status != Ignored {
+		switch {
+		case hasPath(visible, entry.path):
+		case !entry.isDir:
 			files = append(files, file{path: entry.path})
-		}
-		if entry.isDir && status == Unignored {
+		case m.IsIgnored == nil || !m.IsIgnored(ctx, HiddenPath{name, path.Clean(absolute(w.Dir, entry.base)), h.view}):
 			w.recordStateDir(entry.path)
 			below, _ := readDir(w.dirs, name) // the command cannot read an unreadable directory either
 			for _, next := range below {

@@ -1,6 +1,7 @@
 package inputs
 
 import (
+	"context"
 	"io/fs"
 	"path"
 	"path/filepath"
@@ -10,14 +11,18 @@ import (
 	"github.com/bmatcuk/doublestar/v4"
 )
 
-// link is a symlink in a directory that ** has read. If it leads to a directory, the files there are no inputs.
+// The files behind a symlink to a directory have a digest of their own, for the same reason as hidden files.
+
+// linkedSuffix follows the id of a command in the key of its stored files behind symlinks.
+const linkedSuffix = "\x00linked"
+
+// link is a symlink in a directory that ** has read.
 type link struct {
 	path string
 	glob string // the end of the pattern from **, which would apply behind the symlink
 }
 
-// recordLinks records the symlinks in dir that ** would have entered if they were directories. It does not follow them,
-// because only a command that runs needs findLeftOutLink.
+// recordLinks records the symlinks in dir that ** would have entered if they were directories.
 func (d directory) recordLinks(dir string, entries []fs.DirEntry) {
 	at := strings.Index("/"+d.glob+"/", "/**/")
 	for i := 0; at >= 0 && i < len(entries); i++ {
@@ -34,25 +39,47 @@ func (d directory) recordLinks(dir string, entries []fs.DirEntry) {
 	}
 }
 
-// findLeftOutLink implements Found.FindLink. It passes over a symlink if no matching file is behind it, or if the inputs
-// have files from the symlink or its target. files is sorted.
-func findLeftOutLink(q *Query, links []link, files []file) (name, pattern string) {
-	w := walker{Query: *q, dirs: map[string][]fs.DirEntry{}}
-	for _, l := range links {
-		_, kind, _, _ := inspect(absolute(q.Dir, l.path)) // a symlink that cannot be followed is no directory
-		if kind != isDirectory || hasBelow(files, l.path) || w.coversTarget(l.path, files) {
+// findLinked implements Found.FindLinked.
+func (m *Memory) findLinked(ctx context.Context, q Query, s *scan) (Found, error) {
+	patterns := listLinkPatterns(&q, s.links, s.files)
+	if patterns == nil {
+		return Found{Remember: func() {}}, nil
+	}
+	q.ID, q.Patterns, q.Loop, q.LaterWriters = q.ID+linkedSuffix, patterns, "", nil
+	return m.Find(ctx, q)
+}
+
+// listLinkPatterns returns an item of `inputs` for each symlink with a matching file behind it, also for nested symlinks. It
+// enters each target once, which ends a cycle. It skips a symlink if the sorted files already include files from the symlink
+// or its target.
+func listLinkPatterns(q *Query, links []link, files []file) (patterns []string) {
+	w := walker{Query: *q, dirs: map[string][]fs.DirEntry{}, links: slices.Clone(links)}
+	isEntered := map[link]bool{}
+	for n := 0; n < len(w.links); n++ { // walkInput appends the nested symlinks
+		l := w.links[n]
+		name := absolute(q.Dir, l.path)
+		_, kind, _, _ := inspect(name) // a symlink that cannot be followed is no directory
+		if kind != isDirectory || hasBelow(files, l.path) {
 			continue
 		}
-		if behind, _ := w.walk(nil, l.path, l.glob, false); len(behind) > 0 { // an error leaves it without a note
-			return l.path, l.path + "/" + l.glob
+		target, _ := filepath.EvalSymlinks(name) // inspect has followed it
+		if isEntered[link{target, l.glob}] || w.coversTarget(target, files) {
+			continue
+		}
+		isEntered[link{target, l.glob}] = true
+		pattern := l.path // a directory includes its hidden files
+		if l.glob != "**" || IsPattern(l.path) {
+			pattern = Escape(l.path) + "/" + l.glob
+		}
+		if behind, err := w.walkInput(nil, pattern); err == nil && len(behind) > 0 { // the command cannot read an unreadable directory either
+			patterns = append(patterns, pattern)
 		}
 	}
-	return "", ""
+	return patterns
 }
 
 // coversTarget reports whether the directory behind a symlink is excluded, or has input files under its own name.
-func (w *walker) coversTarget(name string, files []file) bool {
-	target, _ := filepath.EvalSymlinks(absolute(w.Dir, name)) // inspect has followed it
+func (w *walker) coversTarget(target string, files []file) bool {
 	dir, _ := filepath.EvalSymlinks(w.Dir)
 	relative, _ := filepath.Rel(dir, target)
 	if path.Base(relative) == "." || path.Base(relative) == ".." { // the command's directory, or one above it

@@ -17,6 +17,18 @@ import (
 // IsPattern reports whether a text may match several files.
 func IsPattern(text string) bool { return strings.ContainsAny(text, "*?[{") }
 
+// Escape returns a pattern that matches exactly name.
+func Escape(name string) string {
+	var pattern []byte
+	for _, c := range []byte(name) {
+		if strings.IndexByte(`\*?[]{}`, c) >= 0 {
+			pattern = append(pattern, '\\')
+		}
+		pattern = append(pattern, c)
+	}
+	return string(pattern)
+}
+
 // IsValid reports whether a pattern is well formed.
 func IsValid(pattern string) bool { return doublestar.ValidatePattern(filepath.ToSlash(pattern)) }
 

@@ -93,7 +93,7 @@ func (m *outputMatcher) mayMatchContent(o output) bool {
 }
 
 // mayMatchBelow reports whether a pattern may match an entry below dir. A symlink counts as a match, because the scan
-// records it for Found.FindLink. An unreadable directory counts too, because it would fail the scan.
+// records it for Found.FindLinked. An unreadable directory counts too, because it would fail the scan.
 func (m *outputMatcher) mayMatchBelow(dir string) bool {
 	entries, err := readDir(m.dirs, dir)
 	return err != nil || slices.ContainsFunc(entries, func(entry fs.DirEntry) bool {

@@ -32,7 +32,7 @@ func (b boundInputs) Read(ctx context.Context, outputs *fileset.Outputs) (list [
 		if !in.isPerJob {
 			change := id + ": " + in.reason
 			if in.variable != "" {
-				change = id + ": $" + in.variable + " changed (only if it is a credential that differs in each job, list it under secrets)"
+				change = id + ": $" + in.variable + ` changed (if it may differ in each job, add "!$` + in.variable + `" to inputs)`
 			}
 			list = append(list, model.BoundInput{Key: id + " " + in.key, Digest: in.digest, Change: change, IsUnset: in.isEmpty || in.isOmitted()})
 		}
@@ -54,6 +54,9 @@ func (c *command) sumBoundFiles(ctx context.Context, dir, text string, outputs *
 		if hidden, err := found.FindHidden(ctx); err == nil {
 			sum += c.w.sumWithoutOutputs(dir, &hidden, outputs)
 		}
+	}
+	if linked, err := found.FindLinked(ctx); err == nil && linked.Sum != "" {
+		sum += c.w.sumWithoutOutputs(dir, &linked, outputs)
 	}
 	return sum
 }

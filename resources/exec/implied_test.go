@@ -20,6 +20,8 @@ func TestFilesThatCountWithoutBeingListed(t *testing.T) {
 		{"not an installed program", "inputs: src, command: sh vendor/run.sh", "vendor/run.sh", sameInputs},
 		{"not a sourced file", "inputs: src, provider: shell, command: . ./run.sh", "run.sh", sameInputs},
 		{"a hidden file", `inputs: "src/**", command: "true"`, "src/.rc", "would_run: hidden input src/.rc changed"},
+		{"a hidden directory outside git", `inputs: "src/**", command: "true"`, "src/.d/a", "would_run: hidden input src/.d/a changed"},
+		{"not a swap file in a directory", `inputs: src, command: "true"`, "src/.a.swp", sameInputs},
 		{"not a hidden file below *", `inputs: "src/*", command: "true"`, "src/.rc", sameInputs},
 	} {
 		t.Run(row.name, func(t *testing.T) {
@@ -59,27 +61,35 @@ func TestFilesThatACommandWritesDoNotRunItAgain(t *testing.T) {
 }
 
 func TestInheritedVariableInAShellText(t *testing.T) {
+	const runs = "would_run: $"
 	for _, row := range []struct {
-		name, next     string
-		isCI, isSecret bool
-		want, message  string
+		name, next, excluded string
+		isCI, isSecret       bool
+		want                 string
 	}{
 		{name: "a new value runs the command", next: "STAGE=live", want: "would_run: $STAGE changed"},
+		{name: "in CI too", next: "STAGE=live", isCI: true, want: "would_run: $STAGE changed"},
 		{name: "an unset variable does not", next: "OTHER=1", want: sameInputs},
 		{name: "nor does a secret", next: "STAGE=live", isSecret: true, want: sameInputs},
-		{name: "CI gets a note", next: "STAGE=live", isCI: true, want: sameInputs, message: "although $STAGE has"},
+		{name: "nor an excluded variable", next: "STAGE=live", excluded: `, "!$STAGE"`, want: sameInputs},
+		{name: "another exclusion", next: "STAGE=live", excluded: `, "!$other"`, want: runs},
+		{name: "a variable of the job", next: "CI_JOB_ID=2", isCI: true, want: sameInputs},
+		{name: "GitLab's environment", next: "CI_ENVIRONMENT_NAME=live", isCI: true, want: runs},
+		{name: "a job's cluster login", next: "KUBECONFIG=/srv/2", isCI: true, want: sameInputs},
+		{name: "a user's cluster login", next: "KUBECONFIG=/srv/2", want: runs},
+		{name: "a job's temporary file", next: "STAGE=/job/temp/2", isCI: true, want: sameInputs},
+		{name: "GitLab's file variable", next: "STAGE=/builds/shop.tmp/STAGE", isCI: true, want: sameInputs},
 	} {
 		t.Run(row.name, func(t *testing.T) {
 			t.Parallel()
 			w := newWorkdir(t, "src").withState()
 			w.world.InPipeline, w.world.IsSecretVariable = row.isCI, func(string, string) bool { return row.isSecret }
-			w.world.Environ = []string{"PATH=/usr/bin:/bin", "STAGE=test"}
-			yaml := oneExec("inputs: src, provider: shell, command: echo $STAGE")
+			common := []string{"PATH=/usr/bin:/bin", "RUNNER_TEMP=/job/temp", "CI_PROJECT_DIR=/builds/shop"}
+			w.world.Environ = append([]string{"STAGE=test", "KUBECONFIG=/srv/1", "CI_JOB_ID=1", "CI_ENVIRONMENT_NAME=test"}, common...)
+			yaml := oneExec("inputs: [src" + row.excluded + "], provider: shell, command: echo $STAGE $KUBECONFIG $CI_JOB_ID $CI_ENVIRONMENT_NAME")
 			w.expect(w.walk(yaml, engine.Apply), firstRun)
-			w.world.Environ[1] = row.next
-			o := w.walk(yaml, engine.Preview)
-			w.expectStart(o, row.want)
-			w.expectMessage(o, row.message)
+			w.world.Environ = append(common, row.next)
+			w.expectStart(w.walk(yaml, engine.Preview), row.want)
 		})
 	}
 }

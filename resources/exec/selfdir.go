@@ -35,7 +35,7 @@ func (i *inputs) makeRelativeToCwd(b *model.Body, item string) string {
 	if !dirs.Contains(i.cwd) {
 		if isExcluded || inputfiles.IsPattern(dirs.MakeRelative(path)) {
 			// the name of the checkout may contain wildcards
-			return strings.TrimSuffix(item, path) + dirs.Replace(path, escapeWildcards)
+			return strings.TrimSuffix(item, path) + dirs.Replace(path, inputfiles.Escape)
 		}
 		return item
 	}

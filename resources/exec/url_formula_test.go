@@ -21,7 +21,7 @@ func TestDigestOfAURLByTheFirstFormulaStaysValid(t *testing.T) {
 	expect := func(url, want string) {
 		t.Helper()
 		text, _ := json.Marshal(record)
-		if got, _ := read(url).compare(&inputfiles.Found{Sum: record.Sum, Record: string(text)}); got != want {
+		if got := read(url).compare(&inputfiles.Found{Sum: record.Sum, Record: string(text)}); got != want {
 			t.Errorf("%s: got %q, want %q", url, got, want)
 		}
 	}

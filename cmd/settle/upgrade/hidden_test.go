@@ -53,3 +53,12 @@ func TestAHoldWithHiddenInputsStays(t *testing.T) {
 		s.wantOutput(enter+"cat held.log", "1\n2\n3\n")
 	})
 }
+
+// 0.12 did not count these files, so the first apply stores them.
+func TestNewlyCountedHiddenFilesCountAfterTheFirstApply(t *testing.T) {
+	eachHiddenFolder(t, func(s site, enter string) {
+		s.run(0, enter+"settle apply --detailed-exitcode built.yaml")
+		s.run(0, enter+"rm log && echo 2 | tee src/.ignored src/.config/tracked.c && settle apply built.yaml")
+		s.wantOutput(enter+"LC_ALL=C sort log", "build-directory\nbuild-tree\ndirectory\ndotted\ntree\n")
+	})
+}

@@ -81,3 +81,14 @@ func TestAPasswordInAURLEndsNoHold(t *testing.T) {
 		s.wantOutput("cat urls/held.log", "1\n2\n3\n")
 	})
 }
+
+func TestNamedVariablesInCIRunNoCommandAndEndNoHold(t *testing.T) {
+	const inCI = enterURLs + "export CI=true && "
+	eachReleaseWith(t, "urls", func(s site) {
+		for range 2 { // the second round reads what the first has stored
+			s.run(0, inCI+"settle apply --detailed-exitcode")
+			s.wantMention(1, inCI+"settle task -f held.yaml deploy --var version=2", "held: exec#deploy")
+		}
+		s.wantOutput("cat urls/held.log", "1\n2\n")
+	})
+}
