@@ -12,7 +12,7 @@ func (r *run) addNotes(ctx context.Context) error {
 	r.scope.NoteFullDisk()
 	r.warnOfOrphanedRefreshes()
 	r.noteUnrequestedWriters()
-	r.noteMissedOutputs()
+	r.reportMissedOutputs()
 	r.noteOrphanedOutputs(ctx)
 	r.addControllerNotes()
 	err := r.announceOnce() // handles only the notes above

@@ -10,7 +10,8 @@ import (
 // rollback, so nothing is skipped, rolled back or held for a difference.
 //
 // A difference is only a warning under `ignore_failure`, in a task, which does not apply the whole manifest, after
-// a rollback, which may have removed the difference, and if a resource is deferred, so that the exit code stays 75.
+// a rollback, which may have removed the difference, and if a resource is deferred, so that the exit code stays 75. A loop that
+// has missed a file fails a task too, because the task's own result is incomplete.
 func (r *run) reportUnmet() {
 	r.reportFaultyCopies()
 	found := r.listUnmet()
@@ -23,12 +24,12 @@ func (r *run) reportUnmet() {
 			isIgnored[declared.ID()] = true
 		}
 	}
-	onlyWarns := r.scope.Rules.WarnsOfUnmet || report.IsUndone() || r.awaitsReboot()
+	onlyWarns := report.IsUndone() || r.awaitsReboot()
 	checkOf := map[string]int{}
 	for _, p := range found {
 		at, hasCheck := checkOf[p.ID]
 		switch {
-		case onlyWarns || isIgnored[p.ID]:
+		case onlyWarns, isIgnored[p.ID], r.scope.Rules.WarnsOfUnmet && p.ID != missedLoopID:
 			report.Warnings = append(report.Warnings, p)
 		case hasCheck:
 			report.Checks[at].Reason += "; " + p.Message
