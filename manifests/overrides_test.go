@@ -54,7 +54,7 @@ func TestLevelsOverrideVariables(t *testing.T) {
 		{name: "a later level where the first does not exist", hierarchy: `{merge: first, order: ["family:${env.NOTHING}", "role:${host.virtualization}", "host:${host.hostname}"]}`, more: threeLevels,
 			want: "[chronyd,16,[vim,htop],{listen={tls=true},name=web},test-web01]"},
 		{name: "all levels", hierarchy: deep, more: threeLevels, want: "[chrony,16,[chrony,curl,vim,htop],{listen={port=81,tls=true},name=web},test-web01]"},
-		{name: "order alone", hierarchy: `{order: ["host:${host.hostname}"]}`, more: threeLevels, want: "[chronyd,16,[vim,htop],{listen={tls=true},name=web},test-web01]"},
+		{name: "order alone", hierarchy: `{order: ["host:${host.hostname}"]}`, more: "overrides: {host:web01: {site: x}}", want: "[chronyd,2,[chrony,curl],{listen={port=80,tls=false}},x]"},
 		{name: "a level without values", hierarchy: `{merge: first, order: [empty, "host:${host.hostname}"]}`, more: "overrides: {empty: , host:web01: {site: x}}",
 			edit: func(s *manifests.Source) { s.Vars = []manifests.Given{{Key: "site", Text: "given"}} }, want: "[chronyd,2,[chrony,curl],{listen={port=80,tls=false}},given]"},
 		{name: "the environment over a level", hierarchy: first, more: threeLevels,
@@ -124,7 +124,7 @@ func TestLevelsAreReported(t *testing.T) {
 
 func TestWrongOverridesAreRefused(t *testing.T) {
 	t.Parallel()
-	const first = `{merge: first, order: ["family:${host.family}", "env:${var.env}"]}`
+	const first = `{merge: first, order: ["family:${host.family}", "env:${var.env}", a]}`
 	for _, tt := range []struct{ name, hierarchy, more, want string }{
 		{"an undeclared variable", first, "overrides: {a: {worker: 1}}", `m.yaml:9:17: overrides: an override of "worker", which no file declares; did you mean "workers"?`},
 		{"a value of another type", first, "overrides: {a: {workers: many, packages: x, server: [1]}}", `m.yaml:9:26: overrides: workers: want an integer, got the text "many"
@@ -132,7 +132,8 @@ m.yaml:9:42: overrides: packages: want a list, got the text "x"
 m.yaml:9:53: overrides: server: want a map, got a list`},
 		{"a variable that decides the level", first, "overrides: {a: {env: live}}", `m.yaml:9:17: overrides: env decides the level at m.yaml:8, so no level can override it; give it by --var, or use another variable in the hierarchy`},
 		{"a level of two lines", first, `overrides: {"a\nb": {workers: 1}}`, `m.yaml:9:13: overrides: the name of a level has a line break: "a\nb"; a level is one line of text`},
-		{"an entry of two lines", `["a\nb"]`, "overrides: {a: {workers: 1}}", `m.yaml:8:13: hierarchy: the name of a level has a line break: "a\nb"; a level is one line of text`},
+		{"an entry of two lines", `["a\nb"]`, "", `m.yaml:8:13: hierarchy: the name of a level has a line break: "a\nb"; a level is one line of text`},
+		{"a level that never holds", `[a]`, "overrides: {b: {workers: 1}}", `m.yaml:9:13: overrides: the level "b" never holds: no entry of the hierarchy has this form; the hierarchy has a`},
 		{"a level that is no map", first, "overrides: {a: 1}", `m.yaml:9:16: overrides: want a map of variables, got "1"; write NAME: VALUE`},
 		{"levels that are no map", first, "overrides: [a]", `m.yaml:9:12: overrides: want a map of levels, got a list; write LEVEL: {NAME: VALUE}`},
 		{"several levels without merge", "{order: [a, b]}", "", `m.yaml:8:20: hierarchy: a hierarchy of several levels needs merge; write hierarchy: {order: ["a", "b"], merge: variable} to use all levels, or merge: first to use only the first level that exists`},

@@ -116,7 +116,7 @@ var beyondSchema = strings.Fields(`
 	shebang shell-command shell-hidden-failure command-carriage-return command-lines command-operators command-quotes
 	loop loop-from-the-other-end loop-shortest loops-apart ref-hash closes-order closes-pairs on-request
 	task-concurrent task-defaults task-steps
-	closes-references ref-comma ref-in-brackets
+	closes-references closes-unconnected check-url-as-command ref-comma ref-in-brackets
 	hierarchy-merge refresh-beside-guard space-hash-in-word
 	name-alias-clashes name-defaults name-defined-twice defaults-read-by-many empty-lists
 	yaml-after-the-end yaml-second-document yaml-deep yaml-exclamation-mark yaml-exclamation-space

@@ -5,7 +5,7 @@ import "slices"
 // Message is a warning or a note about a resource.
 type Message struct {
 	Kind    MessageKind
-	IsAlert bool // it is a note that --quiet prints too
+	IsAlert bool // --quiet prints it too
 	IsOnce  bool // --quiet prints it until an apply has reported it
 	Text    string
 }
@@ -25,6 +25,11 @@ type Messages []Message
 
 // Warn adds warnings.
 func (m *Messages) Warn(texts ...string) { m.add(Message{Kind: MessageWarning}, texts) }
+
+// WarnAlert adds warnings with IsAlert.
+func (m *Messages) WarnAlert(texts ...string) {
+	m.add(Message{Kind: MessageWarning, IsAlert: true}, texts)
+}
 
 // WarnOnce adds warnings with IsOnce.
 func (m *Messages) WarnOnce(texts ...string) {
@@ -89,7 +94,7 @@ func (m Messages) Notes() []string {
 	return m.listTexts(func(message Message) bool { return message.Kind == MessageNote })
 }
 
-// Alerts returns the texts of the notes with IsAlert.
+// Alerts returns the texts of the messages with IsAlert.
 func (m Messages) Alerts() []string {
 	return m.listTexts(func(message Message) bool { return message.IsAlert })
 }

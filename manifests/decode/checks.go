@@ -176,7 +176,7 @@ func (d *decoder) decodeQuestion(b *model.Body, k schema.QuestionKey) model.Spec
 		b.Refuse("", k.Noun+" needs a command or a url", "write url:, or command: with one that exits 0 when all is well")
 	}
 	if _, isURL := takeForURL(b.Values["command"]); isURL {
-		b.Warn("command", "a URL is no program, so the check always fails", "write url: in place of command:")
+		b.Refuse("command", "a URL is no program, so the check always fails", "write url: in place of command:")
 	}
 	return d.decodeReader(b)
 }

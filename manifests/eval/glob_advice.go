@@ -62,7 +62,7 @@ func (m *globMatcher) recordIntendedExclusion(paths []string, fallback []any) {
 		pattern := strings.TrimPrefix(text, "!")
 		for _, file := range paths {
 			if file == pattern || doublestar.MatchUnvalidated(pattern, file) || doublestar.MatchUnvalidated(pattern, path.Base(file)) {
-				m.excluded = file
+				m.excluded, m.excludedBy = file, text
 				return
 			}
 		}

@@ -84,7 +84,7 @@ func (o *overriding) override(level string, b overridesBlock) {
 		}
 		v.overrides = append(v.overrides, override{level: level, file: b.file, node: under, secret: b.secret})
 		v.deep = o.hierarchy.Merge == levels.Deep
-		o.reportIgnoredLevel(v, level, b, under)
+		o.reportIgnoredLevel(v, level, o.hierarchy.IsFixed(level), b, under)
 	}
 }
 
@@ -108,7 +108,7 @@ func (o *overriding) collect(s Source) {
 			b := overridesBlock{file: s.File, key: key, vars: vars, scope: s.Scope}
 			if o.checkLevelName(f, key, key.Value) && o.checkBlock(b) {
 				o.levels[key.Value] = append(o.levels[key.Value], b)
-				o.hierarchy.WarnOfLevel(o.reader(f), key)
+				o.hierarchy.CheckLevel(o.reader(f), key)
 			}
 		}
 	}

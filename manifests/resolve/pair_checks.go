@@ -95,13 +95,16 @@ func (g *pairing) refuseCrossing() {
 	}
 }
 
-// warnOfUnconnected warns of commands that are written inside a pair, but do not run inside it. The pairs of one
+// warnOfUnconnected reports commands that are written inside a pair, but do not run inside it. The pairs of one
 // declaration, as with `for_each`, are judged together, because the items of the steps lie between all of them.
 func (g *pairing) warnOfUnconnected() {
 	groups := map[model.Pos][]*pair{}
+	var openers []int
 	for _, p := range g.pairs {
-		groups[p.pos] = append(groups[p.pos], p)
+		groups[p.pos], openers = append(groups[p.pos], p), append(openers, p.opener)
 	}
+	afterOpener := newMarks(len(g.Resources))
+	afterOpener.setReached(openers, g.downstream, func(int) bool { return true })
 	var unpaired []int
 	for n := range g.Resources {
 		if g.Resources[n].Pair == nil {
@@ -110,13 +113,14 @@ func (g *pairing) warnOfUnconnected() {
 	}
 	for _, p := range g.pairs {
 		if group := groups[p.pos]; group[0] == p && g.sink.Count() == 0 {
-			g.checkBetween(group, unpaired)
+			g.checkBetween(group, unpaired, &afterOpener)
 		}
 	}
 }
 
-// checkBetween checks one group. unpaired has the sorted indexes of the resources that neither open nor close a pair.
-func (g *pairing) checkBetween(group []*pair, unpaired []int) {
+// checkBetween checks one group. unpaired has the sorted indexes of the resources that neither open nor close a pair, and
+// afterOpener the resources that depend on any opener.
+func (g *pairing) checkBetween(group []*pair, unpaired []int, afterOpener *marks) {
 	p, last := group[0], group[len(group)-1].closer
 	var between, openers, closers []int
 	from, to := len(g.order), 0
@@ -143,10 +147,15 @@ func (g *pairing) checkBetween(group []*pair, unpaired []int) {
 		opener := g.IDs[p.opener]
 		message := "it is written between " + opener + " and " + g.IDs[p.closer] + ", but may run without " + opener
 		problem := entry.Subject{ID: g.IDs[n]}.Problem(g.Resources[n].Pos, message, "add require: "+opener+", or move it above that command")
-		if g.beforeCloser.has(n) { // it may prepare the cleanup
+		switch {
+		case g.beforeCloser.has(n): // it may prepare the cleanup
 			g.sink.Note(problem)
-		} else {
+		case g.Resources[n].OnRequest, g.Resources[p.opener].File != g.Resources[p.closer].File: // its place may mean nothing
 			g.sink.Warn(problem)
+		case afterOpener.has(n): // it may be a step of another pair
+			g.sink.Warn(problem)
+		default:
+			g.sink.Refuse(problem)
 		}
 	}
 }

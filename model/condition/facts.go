@@ -19,7 +19,8 @@ var factValues = map[string]map[string]string{
 	"distribution": {"redhat": "rhel", "archlinux": "arch"},
 }
 
-// warnOfFacts warns of comparisons with a value that a fact never has.
+// warnOfFacts refuses comparisons with a value that a fact never has. It only warns if the expression has the right value too,
+// as in host.family in ["debian", "ubuntu"].
 func (c *checker) warnOfFacts(n *ast.BinaryNode) {
 	switch n.Operator {
 	case "==", "!=":
@@ -44,10 +45,16 @@ func (c *checker) warnOfFact(fact ast.Node, texts ...ast.Node) {
 			continue
 		}
 		lower := strings.ToLower(text.Value)
-		if meant := cmp.Or(factValues[name.Value][lower], lower); meant != text.Value {
-			line, column := placeOf(c.text, text.Location().From)
-			c.warnings = append(c.warnings, Error{Line: line, Column: column, Advice: model.Advice{
-				Message: fmt.Sprintf("host.%s is never %q", name.Value, text.Value), Suggestion: fmt.Sprintf("write %q", meant)}})
+		meant := cmp.Or(factValues[name.Value][lower], lower)
+		if meant == text.Value {
+			continue
 		}
+		advice := model.Advice{Message: fmt.Sprintf("host.%s is never %q", name.Value, text.Value), Suggestion: fmt.Sprintf("write %q", meant)}
+		if !strings.Contains(c.text, `"`+meant+`"`) && !strings.Contains(c.text, "'"+meant+"'") {
+			c.refuse(text, advice.Message, advice.Suggestion)
+			continue
+		}
+		line, column := placeOf(c.text, text.Location().From)
+		c.warnings = append(c.warnings, Error{Line: line, Column: column, Advice: advice})
 	}
 }

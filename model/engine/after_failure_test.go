@@ -109,7 +109,7 @@ func TestPairsAfterAFailure(t *testing.T) {
 	t.Parallel()
 	for _, row := range []struct{ name, commands, failsFirst, want string }{
 		{name: "no pair opens", commands: "lint: {}; " + deployment, want: "lint"},
-		{name: "an open pair closes", commands: "down: {}; lint: {}; step: {require: #down}; up: {closes: #down}", want: "down lint up"},
+		{name: "an open pair closes", commands: "down: {}; up: {closes: #down}; lint: {}; step: {require: #down}", want: "down lint up"},
 		{name: "an owed inner closer opens the outer pair", commands: "lint: {}; " + nested, failsFirst: "up", want: "lint login up logout"},
 	} {
 		s, m := loadSite(t, row.commands)

@@ -1,8 +1,6 @@
 package engine
 
 import (
-	"cmp"
-	"fmt"
 	"slices"
 
 	"github.com/settle-cm/settle/model"
@@ -21,7 +19,7 @@ type setback struct {
 }
 
 // postpone schedules a retry for a failed resource that ran before a package declared above it, and reports whether it did.
-// It applies only with one job. If a retry is impossible, it adds a note that suggests `require`.
+// It applies only with one job.
 func (w *walk) postpone(n int, o *model.Result) bool {
 	if w.opts.Jobs > 1 || w.nodes[n].setback != nil || !w.isWorthAnotherTry(o) {
 		return false
@@ -32,7 +30,6 @@ func (w *walk) postpone(n int, o *model.Result) bool {
 	}
 	isLater := func(p int) bool { return w.nodes[p].isOutside }
 	if w.opts.FailFast || slices.ContainsFunc(overtaken, isLater) {
-		o.Note(w.explainOvertaking(n, overtaken))
 		return false
 	}
 	w.nodes[n].setback = &setback{result: *o, overtaken: overtaken}
@@ -71,7 +68,7 @@ func (w *walk) listOvertaken(n int) (overtaken []int) {
 		return nil
 	}
 	for _, p := range w.listFollowers() {
-		if p < n && w.findRepository(p, w.nodes[n].startedAt) >= 0 {
+		if p < n && w.awaitsRepository(p, w.nodes[n].startedAt) {
 			overtaken = append(overtaken, p)
 		}
 	}
@@ -89,7 +86,7 @@ func (w *walk) listFollowers() []int {
 	}
 	w.followers = []int{}
 	for p := range w.nodes {
-		if !w.hadEnded(p, 0) && w.findRepository(p, 0) >= 0 {
+		if !w.hadEnded(p, 0) && w.awaitsRepository(p, 0) {
 			w.followers = append(w.followers, p)
 		}
 	}
@@ -102,16 +99,9 @@ func (w *walk) hadEnded(n, at int) bool {
 	return isDone || w.nodes[n].endedAt != 0 && w.nodes[n].endedAt <= at
 }
 
-// findRepository returns the last-declared repository that package p was still waiting for when the counter walk.ended was
-// at, or -1.
-func (w *walk) findRepository(p, at int) int {
-	lowest := -1
-	for _, n := range packages.ListAwaited(w.m, p) {
-		if !w.hadEnded(n, at) {
-			lowest = max(lowest, n)
-		}
-	}
-	return lowest
+// awaitsRepository reports whether package p was still waiting for a repository when the counter walk.ended was at.
+func (w *walk) awaitsRepository(p, at int) bool {
+	return slices.ContainsFunc(packages.ListAwaited(w.m, p), func(n int) bool { return !w.hadEnded(n, at) })
 }
 
 // markDownstream marks the resources that cannot start before n has ended.
@@ -126,18 +116,6 @@ func (w *walk) markDownstream(n int) []bool {
 		}
 	}
 	return marked
-}
-
-// explainOvertaking returns a note that suggests a `require` on the package that resource n most likely needs. On a tie it
-// picks the nearest package.
-func (w *walk) explainOvertaking(n int, overtaken []int) string {
-	nearestFirst := slices.Clone(overtaken)
-	slices.Reverse(nearestFirst)
-	p := slices.MaxFunc(nearestFirst, func(a, b int) int {
-		return cmp.Compare(rankMaker(&w.m.Resources[n], &w.m.Resources[a]), rankMaker(&w.m.Resources[n], &w.m.Resources[b]))
-	})
-	return fmt.Sprintf("it is processed before %s, which waits for %s: if it needs that package, add require: %[1]s",
-		w.results[p].ID, w.results[w.findRepository(p, w.nodes[n].startedAt)].ID)
 }
 
 // isSetbackFinal reports whether retrying resource n is pointless because none of the packages that it waited for changed.
@@ -170,7 +148,6 @@ func (w *walk) addFirstTry(n int, o model.Result) model.Result {
 	case !s.result.Began:
 		return o
 	case o.Status == model.Stable && model.HasCause(o.Causes, model.CauseGuard): // a half-finished first try may satisfy a guard
-		s.result.Note(w.explainOvertaking(n, s.overtaken))
 		return s.result
 	}
 	o = keepEarlier(o, &w.m.Resources[n], true)
@@ -179,6 +156,5 @@ func (w *walk) addFirstTry(n int, o model.Result) model.Result {
 	o.Attempts += s.result.Attempts
 	o.Duration += s.result.Duration
 	o.Measures.Add(s.result.Measures)
-	o.Note("it has failed and was tried again, because " + w.explainOvertaking(n, s.overtaken))
 	return o
 }

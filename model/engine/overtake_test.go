@@ -122,18 +122,17 @@ func TestAResourceThatHasOvertakenAPackageGetsASecondTry(t *testing.T) {
 		opts           Options
 		later          map[string]bool
 		tries, failed  string
-		isAdvised      bool
 	}{
 		{why: "a run without a failure keeps its order", resources: "package key repository?key z", tries: "key repository package z"},
 		{why: "a check fails", resources: "package service?package key repository?key z", tries: "key repository package service z"},
-		{why: "a command fails", resources: "package a?package b?a repository z", tries: "a! b! repository package a b z", isAdvised: true},
+		{why: "a command fails", resources: "package a?package b?a repository z", tries: "a! b! repository package a b z"},
 		{why: "its subscriber waits", resources: "package service?package subscriber<service repository", tries: "repository package service subscriber"},
-		{why: "a failed try may have changed something", resources: "package healed?package subscriber<healed repository", tries: "healed! repository package subscriber", isAdvised: true},
-		{why: "a guard does not hide a failure", resources: "package guarded?package subscriber<guarded repository", tries: "guarded! repository package", failed: "guarded", isAdvised: true},
-		{why: "the next check knows of the first try", resources: "package a?package reader repository", tries: "a! reader repository package a", isAdvised: true},
+		{why: "a failed try may have changed something", resources: "package healed?package subscriber<healed repository", tries: "healed! repository package subscriber"},
+		{why: "a guard does not hide a failure", resources: "package guarded?package subscriber<guarded repository", tries: "guarded! repository package", failed: "guarded"},
+		{why: "the next check knows of the first try", resources: "package a?package reader repository", tries: "a! reader repository package a"},
 		{why: "the package waits for something else", resources: "repository package<z a?never z", tries: "repository a! z package", failed: "a"},
-		{why: "a path that appears with a failure does not count", resources: "package creates?package repository", tries: "creates! repository package creates", isAdvised: true},
-		{why: "there is no third try", resources: "package a?never repository", tries: "a! repository package a!", failed: "a", isAdvised: true},
+		{why: "a path that appears with a failure does not count", resources: "package creates?package repository", tries: "creates! repository package creates"},
+		{why: "there is no third try", resources: "package a?never repository", tries: "a! repository package a!", failed: "a"},
 		{why: "a dependent has not overtaken the package", resources: "package service?package b?never<service repository", tries: "repository package service b!", failed: "b"},
 		{why: "the package changes nothing", resources: "installed a?never b<a repository", tries: "a! repository", failed: "a"},
 		{why: "the package is skipped", resources: "package a?package repository?never", tries: "a! repository!", failed: "a repository"},
@@ -141,10 +140,10 @@ func TestAResourceThatHasOvertakenAPackageGetsASecondTry(t *testing.T) {
 		{why: "the repository waits for it", resources: "package a?package repository<a", tries: "a!", failed: "a"},
 		{why: "an ignored failure is no failure of the run", resources: "package ignored?package repository", tries: "ignored! repository package", failed: "ignored"},
 		{why: "a signal leaves the first result", resources: "package a?package signal repository", tries: "a! signal", failed: "a"},
-		{why: "fail_fast starts nothing more", resources: "package a?package repository", opts: Options{FailFast: true}, tries: "a!", failed: "a", isAdvised: true},
+		{why: "fail_fast starts nothing more", resources: "package a?package repository", opts: Options{FailFast: true}, tries: "a!", failed: "a"},
 		{
 			why: "the package waits for a fact", resources: "package a?package repository", later: map[string]bool{"t#package": true, "t#repository": true},
-			tries: "a!", failed: "a", isAdvised: true,
+			tries: "a!", failed: "a",
 		},
 	} {
 		t.Run(row.why, func(t *testing.T) {
@@ -162,7 +161,7 @@ func TestAResourceThatHasOvertakenAPackageGetsASecondTry(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			var failed, notes []string
+			var failed []string
 			for n, o := range results {
 				if o.Status == model.Failed {
 					failed = append(failed, m.Resources[n].Name)
@@ -170,16 +169,12 @@ func TestAResourceThatHasOvertakenAPackageGetsASecondTry(t *testing.T) {
 				if finished[n] > 1 {
 					t.Errorf("%s has ended twice", o.ID)
 				}
-				notes = append(notes, o.Notes()...)
 			}
 			if got := strings.Join(done.tries, " "); got != row.tries {
 				t.Errorf("tries: %q, want %q", got, row.tries)
 			}
 			if got := strings.Join(failed, " "); got != row.failed {
 				t.Errorf("failed: %q, want %q", got, row.failed)
-			}
-			if strings.Contains(strings.Join(notes, "\n"), "add require: t#package") != row.isAdvised {
-				t.Errorf("notes: %q", notes)
 			}
 			memory := model.Replay(done.records)
 			for n := range m.Resources {

@@ -35,6 +35,7 @@ func newRandomPairs(rng *rand.Rand) *randomPairs {
 		case len(open) > 0 && (left <= 0 || kind == 0):
 			at := rng.IntN(len(open))
 			g.closerOf[open[at]] = g.add(rng, rng.IntN(4)/3, "closes: #"+open[at], open[at])
+			g.moveBelow(open[at])
 			open = slices.Delete(open, at, at+1)
 		case kind == 1 || len(g.names) == 0:
 			opener := g.add(rng, rng.IntN(2), "tags: opener", "")
@@ -67,6 +68,13 @@ func (g *randomPairs) add(rng *rand.Rand, required int, properties, on string) (
 	}
 	g.names, g.commands = append(g.names, name), append(g.commands, name+": {"+properties+"}")
 	return name
+}
+
+// moveBelow writes the last command directly below its opener, because the loader refuses an unconnected command between them.
+func (g *randomPairs) moveBelow(opener string) {
+	last := len(g.commands) - 1
+	at := slices.IndexFunc(g.commands, func(command string) bool { return strings.HasPrefix(command, opener+":") })
+	g.commands = slices.Insert(g.commands[:last], at+1, g.commands[last])
 }
 
 // observe checks the start of a command. Closers are exempt, because an owed closer also runs if its outer opener fails.

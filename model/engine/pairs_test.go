@@ -163,13 +163,13 @@ func TestPlanOfAPair(t *testing.T) {
 
 func TestAStepThatBecomesDueAfterAnIdleOpenerFails(t *testing.T) {
 	t.Parallel()
-	s, m := loadSite(t, "down: {}; clean: {}; migrate: {creates: migrate, require: #down}; up: {closes: #down}")
+	s, m := loadSite(t, "down: {}; up: {closes: #down}; clean: {}; migrate: {creates: migrate, require: #down}")
 	s.paths["migrate"] = true
 	s.onRun = func(string) error {
 		delete(s.paths, "migrate")
 		return nil
 	}
-	migrate := s.walk(t.Context(), m, engine.Options{})[2]
+	migrate := s.walk(t.Context(), m, engine.Options{})[3]
 	if migrate.Status != model.Failed || !strings.Contains(migrate.Reason, "apply again") || len(s.ran) != 1 {
 		t.Errorf("ran %v, and migrate is %s: %s", s.ran, migrate.Status, migrate.Reason)
 	}

@@ -14,13 +14,16 @@ const maxWarnings = 10
 
 var assignment = model.Pattern(`^[A-Za-z_][A-Za-z0-9_]*=`)
 
+// memberName matches the .x of $var.x.
+var memberName = model.Pattern(`^\.[A-Za-z_]\w*`)
+
 // Warnings lists the parts of a line that a shell would expand and settle does not. The
 // values of its placeholders raise no warning.
-func Warnings(line string, placeholders []model.Placeholder) []model.Advice {
+func Warnings(line string, placeholders []model.Placeholder) []model.TextWarning {
 	if !strings.ContainsAny(line, specialBytes) {
 		return model.WarnOfLookalikes(line)
 	}
-	var all, distinct []model.Advice
+	var all, distinct []model.TextWarning
 	words, _ := splitWords(strings.TrimSuffix(line, "\n"), placeholders)
 	for w := range words {
 		if all = appendWarnings(all, w); len(all) >= maxWarnings {
@@ -36,23 +39,29 @@ func Warnings(line string, placeholders []model.Placeholder) []model.Advice {
 }
 
 // appendWarnings appends the warnings about one word.
-func appendWarnings(warnings []model.Advice, w word) []model.Advice {
+func appendWarnings(warnings []model.TextWarning, w word) []model.TextWarning {
 	const shell = "use provider: shell, or write provider: posix if it is meant as it stands"
 	warnings = append(warnings, model.WarnOfLookalikes(w.bare)...)
 	if !strings.ContainsAny(w.open, specialBytes) {
 		return warnings
 	}
 	for start, rest := cutExpansion(w.open); start != "" && len(warnings) < maxWarnings; start, rest = cutExpansion(rest) {
-		if !strings.HasPrefix(start, "${{") { // the loader warns of it
+		if name := memberName().FindString(rest); start == "$var" && name != "" {
+			warnings = append(warnings, model.TextWarning{
+				Message: fmt.Sprintf("%q is not expanded", start+name), Suggestion: "write ${var" + name + "}, or put the word in single quotes", IsError: true,
+			})
+		} else if !strings.HasPrefix(start, "${{") { // the loader warns of it
 			shown, instead := describeExpansion(start)
-			warnings = append(warnings, model.Advice{Message: fmt.Sprintf("%q is not expanded", shown), Suggestion: instead + shell})
+			warnings = append(warnings, model.TextWarning{Message: fmt.Sprintf("%q is not expanded", shown), Suggestion: instead + shell})
 		}
 	}
 	if why := explainUnread(w); why != "" {
-		warnings = append(warnings, model.Advice{Message: fmt.Sprintf("%q %s", w.text, why), Suggestion: shell})
+		warnings = append(warnings, model.TextWarning{Message: fmt.Sprintf("%q %s", w.text, why), Suggestion: shell})
 	}
 	if w.isFirst && assignment().MatchString(w.bare) {
-		warnings = append(warnings, model.Advice{Message: fmt.Sprintf("%q is taken for the program", w.text), Suggestion: "set variables with environment"})
+		warnings = append(warnings, model.TextWarning{
+			Message: fmt.Sprintf("%q is taken for the program", w.text), Suggestion: "set variables with environment, or begin with env", IsError: true,
+		})
 	}
 	return warnings
 }
@@ -101,15 +110,14 @@ func describeExpansion(start string) (shown, instead string) {
 // explainUnread returns the warning about a word that only a shell would expand, "" for another word.
 func explainUnread(w word) string {
 	single := strings.IndexAny(w.bare, "&<>") // operators to a shell, and also common in data
-	_, inBrackets, _ := strings.Cut(w.bare, "[")
 	switch {
-	case strings.Contains(w.open, "://"): // ? and * are common in URLs
+	case strings.Contains(w.open, "://"): // & and * are common in URLs
 	case strings.HasPrefix(w.bare, "~"):
 		return "is not expanded"
 	case isOperator(w.bare): // refused by Argv
 	case single >= 0:
 		return "is passed on as it stands: no shell reads the " + w.bare[single:single+1]
-	case strings.ContainsAny(w.bare, "*?") || strings.LastIndexByte(inBrackets, ']') > 0:
+	case strings.Contains(w.bare, "*") && !strings.HasPrefix(w.bare, "-"): // a program expands the pattern of its option itself
 		return "is not expanded: it is passed on as it stands"
 	}
 	return ""

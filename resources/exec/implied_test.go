@@ -119,8 +119,12 @@ func TestAdviceOnInputsThatMatchNoFile(t *testing.T) {
 		{"another item matches", `["lib/*.c", source]`, runs, "inputs lib/*.c matches no file"},
 		{"a guard tests for the directory", `"lib/*.c", onlyif: test -d lib`, "stable: onlyif", "matches no file"},
 		{"an exclusion hides the files", `["source/*.c", "!source"]`, runs, "an item with ! excludes its files"},
-		{"brackets in a name", `"pages/[id]/*.js"`, runs, `brackets are wildcards; write 'pages/\[id\]/*.js'`},
-		{"only directories", `"pages/*"`, runs, `only directories; write "pages/*/**"`},
+		{"brackets in a name", `"pages/[id]/*.js"`, `failed: inputs pages/[id]/*.js matches no file, because brackets are wildcards; write 'pages/\[id\]/*.js'`, ""},
+		{"only directories", `"pages/*"`, `failed: inputs pages/* matches no file, only directories; write "pages/*/**"`, ""},
+		{"only subdirectories", `"pages/*.js"`, `failed: inputs pages/*.js matches no file, because * does not enter subdirectories; write "pages/**/*.js"`, ""},
+		{"another item has those files", `["pages/*.js", "pages/*/*.js"]`, runs, "inputs pages/*.js matches no file"},
+		{"those files are excluded", `["pages/*.js", "!pages/*/a.js"]`, runs, "inputs pages/*.js matches no file"},
+		{"the top directory", `["*.js", source]`, runs, "inputs *.js matches no file"},
 	} {
 		t.Run(row.name, func(t *testing.T) {
 			w := newWorkdir(t, "source/a.c", "pages/[id]/a.js").withState()

@@ -8,17 +8,21 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// warnOfReboot warns of a command that reboots the machine without reboots: true.
+// checkReboot reports a command that reboots the machine without reboots: true.
 // The reboot ends settle before the command ends, so the refresh stays owed and the
 // next run reboots again. A command that waits for neither a refresh nor creates has
 // nothing to remember.
-func (c *command) warnOfReboot(b *model.Body) {
+func (c *command) checkReboot(b *model.Body) {
 	waits := b.Has("refreshonly") || b.Has("subscribe") || b.Has("creates")
 	if c.reboots || !waits || b.Has("reboots") || !rebootsMachine(c.text.filled) {
 		return
 	}
-	b.Warn("command", "the reboot may end settle before the command ends: the next run would reboot again", "add reboots: true")
+	isCertain := immediateReboot().MatchString(c.text.filled) && !b.Has("onlyif") && !b.Has("unless") // a guard may end the loop
+	refuseOrWarn(b, isCertain, "command", "the reboot may end settle before the command ends: the next run would reboot again", "add reboots: true")
 }
+
+// immediateReboot matches a text that only reboots, without a delay in which the command could end.
+var immediateReboot = model.Pattern(`^(?:sudo )?(?:\S*/)?(?:reboot|systemctl reboot|shutdown -r now)$`)
 
 // rebootsMachine reports whether one of the simple commands in a text is a common
 // command that reboots the machine.

@@ -41,10 +41,19 @@ func TestValidationOfAnExec(t *testing.T) {
 		{"pins is accepted otherwise", "pins: exec#other", ""},
 
 		{"a command in the place of the shell is refused", "shell: make all", `error: shell: "make all" is no program: shell names the one that runs the command`},
-		{"a shell and its options as one word", "command: a, shell: bash -c", `warning: shell: "bash -c" is one word`},
+		{"a shell and its options as one word", "command: a, shell: bash -c", `error: shell: "bash -c" is one word`},
 		{"a shell without -c", "command: a, shell: [bash, -e]", "warning: shell: bash takes what the command says for the name of a script"},
+		{"a line cannot be the name of a script", "command: make all, shell: [bash]", "error: shell: bash takes what the command says for the name of a script"},
 		{"a shell with -c among its options", "command: a, shell: [bash, -ec]", ""},
 		{"another interpreter", "command: a, shell: [perl, -e]", ""},
+
+		{"an assignment as the program", "command: A=1 make", `error: command: "A=1" is taken for the program`},
+		{"an expression without braces", "command: echo $var.x", `error: command: "$var.x" is not expanded`},
+		{"curly quotes", "provider: shell, command: git commit -m “a b”", "error: command: “ (U+201C) quotes nothing: it is part of a word"},
+		{"an apostrophe", "command: echo it’s done", "warning: command: ’ (U+2019) quotes nothing: it is part of a word"},
+		{"a no-break space", "command: touch\u00a0a", "error: command: a no-break space (U+00A0) separates no words"},
+		{"a reboot", "creates: a, command: sudo reboot", "error: command: the reboot may end settle before the command ends: the next run would reboot again"},
+		{"a delayed reboot", "creates: a, command: shutdown -r +1", "warning: command: the reboot may end settle before the command ends: the next run would reboot again"},
 
 		{"a variable without a shell", "command: echo $HOME", `warning: command: "$HOME" is not expanded`},
 		{"provider: posix silences the warning about a variable", "command: echo $HOME, provider: posix", ""},
@@ -90,7 +99,7 @@ func TestValidationWarnsOfAnUndeclaredReboot(t *testing.T) {
 		`creates: a, command: reboot, reboots: false`:           false,
 		`onlyif: "test -e a", command: reboot`:                  false,
 	} {
-		got := listFindings(w.load(oneExec("provider: shell, " + properties)))
+		got := listFindings(w.read(oneExec("provider: shell, " + properties)))
 		if strings.Contains(got, "the next run would reboot again") != isWarned {
 			t.Errorf("%s: findings %q, want a warning: %v", properties, got, isWarned)
 		}
@@ -104,6 +113,7 @@ func TestValidationOfOtherManifestsWithCommands(t *testing.T) {
 		{"CCM runs an absent command", "ccm: {resources: [exec: [x: {ensure: absent}]]}", "warning: ensure: absent has no effect: the command runs"},
 		{"the guard of a file has no shell", file + "unless: test -e $HOME}]", `error: unless: "$HOME" is not expanded: no shell reads this command`},
 		{"CCM passes a pattern on", "ccm: {resources: [exec: [rm *.o: {}]]}", `warning: command: "*.o" is not expanded: it is passed on as it stands`},
+		{"CCM passes an assignment on", "ccm: {resources: [exec: [A=1 make: {}]]}", `warning: command: "A=1" is taken for the program`},
 		{"CCM passes a variable on", "ccm: {resources: [exec: [x: {environment: [A=$HOME]}]]}", "warning: environment: $ is not expanded here"},
 		{"a refreshed file with a guard needs on_refresh", file + "unless: a, subscribe: exec#other}]", "error: unless: exec#other refreshes this resource, which has a guard, so it needs on_refresh"},
 		{"on_refresh silences the warning about the guard", file + "unless: a, subscribe: exec#other, on_refresh: run}]", ""},

@@ -117,7 +117,6 @@ func (d *Dir) checkFile(name string, check func(file outside.File, abs, level st
 	if isEncrypted && ext != ".yaml" && ext != ".yml" { // the name lacks .yaml before .age
 		ext = ""
 	}
-	d.noteOutsideEnums(name)
 	switch level := strings.TrimSuffix(plain, ext); {
 	case d.Hierarchy.hasDirectory(name), isEncrypted && ext == ".yaml" && d.Hierarchy.mayHold(level): // a symlinked directory or another host's secrets: must only exist
 		_, err := d.ReadFile(filepath.Join(d.path, name))
@@ -128,20 +127,10 @@ func (d *Dir) checkFile(name string, check func(file outside.File, abs, level st
 		}
 		exists = d.read[name]
 	case ext == ".yaml" || ext == ".yml" || isEncrypted:
-		d.warnOfName(shown, level, name[len(plain):])
+		d.checkName(filepath.Join(d.show, name), level, name[len(plain):])
 	}
 	if !exists {
 		d.Refuse(d.at, shown+" is a link to nothing", "repair or remove it")
-	}
-}
-
-// noteOutsideEnums adds a note for the file of a level that no value of an `enum` selects, such as prod.yaml for
-// "production". A file that `vars_from` reads needs no level.
-func (d *Dir) noteOutsideEnums(name string) {
-	path := filepath.Join(d.show, name)
-	level, isYAML := strings.CutSuffix(strings.TrimSuffix(name, outside.EncryptedExtension), ".yaml")
-	if _, isRead := d.VarsFrom[path]; isYAML && !isRead && d.Hierarchy.isOutsideEnums(level) {
-		d.Sink.Note(d.Problem(d.at, "no value of the enum selects "+parse.Quote(path), d.Hierarchy.suggestEnums()))
 	}
 }
 
@@ -164,12 +153,16 @@ func (d *Dir) noteOtherFormat(name string, all []string) {
 	}
 }
 
-// warnOfName warns about an ignored file whose name resembles a level.
-func (d *Dir) warnOfName(shown, level, suffix string) {
-	if !d.Hierarchy.mayHold(level) {
-		level = d.Hierarchy.suggestLevel(level)
+// checkName refuses a file that has the name of a level, but is ignored because of its extension. If the name only resembles a
+// level, it adds a warning. A file that `vars_from` reads needs no level.
+func (d *Dir) checkName(path, level, suffix string) {
+	if _, isRead := d.VarsFrom[path]; isRead {
+		return
 	}
-	if level != "" {
-		d.Sink.Warn(d.Problem(d.at, shown+" is not read", "name it "+level+".yaml"+suffix))
+	message := parse.Quote(path) + " is not read"
+	if d.Hierarchy.mayHold(level) {
+		d.Refuse(d.at, message, "name it "+level+".yaml"+suffix+", or move it to another directory")
+	} else if meant := d.Hierarchy.suggestLevel(level); meant != "" {
+		d.Sink.Warn(d.Problem(d.at, message, "name it "+meant+".yaml"+suffix))
 	}
 }

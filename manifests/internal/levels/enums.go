@@ -19,9 +19,6 @@ func (h *Hierarchy) LimitToEnums(listEnum func(variable string) []string) {
 		if values == nil {
 			return anyText
 		}
-		if enum := x.Path[0] + " is one of " + strings.Join(values, ", "); !slices.Contains(h.enums, enum) {
-			h.enums = append(h.enums, enum)
-		}
 		var choices []string
 		for _, text := range values {
 			choices = append(choices, regexp.QuoteMeta(text))
@@ -44,9 +41,4 @@ func (h *Hierarchy) isOutsideEnums(level string) bool {
 		return false
 	}
 	return h.mayHold(level) && !slices.ContainsFunc(h.selectable, func(p *regexp.Regexp) bool { return p.MatchString(level) })
-}
-
-// suggestEnums returns the suggestion for a level that is outside the enums.
-func (h *Hierarchy) suggestEnums() string {
-	return "rename it, or extend the enum: " + strings.Join(h.enums, ", and ")
 }

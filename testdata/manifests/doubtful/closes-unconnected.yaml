@@ -1,6 +1,6 @@
 - exec:
     - down: {}
-    - forgotten: {}
-    - migrate: {require: [exec#down, exec#forgotten]}
+    - task: {on_request: true}
+    - migrate: {require: exec#down}
     - warm: {}
     - up: {closes: exec#down, require: exec#warm}

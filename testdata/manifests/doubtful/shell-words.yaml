@@ -1,6 +1,5 @@
 - exec:
     - a: {command: ls, shell: /bin/bash}
-    - b: {command: ls, shell: /bin/bash -eu -c}
     - c: {command: ls, shell: [sh, -e]}
     - d: {command: ls, shell: [/bin/sh, -ec]}
     - e: {command: ls, shell: [/bin/bash, -euo, pipefail, -c]}

@@ -1,0 +1,4 @@
+checks:
+  site: {command: "https://example.org/health"}
+resources:
+  - exec: [a: {}]

@@ -1,0 +1,6 @@
+- exec:
+    - down: {}
+    - forgotten: {}
+    - migrate: {require: [exec#down, exec#forgotten]}
+    - warm: {}
+    - up: {closes: exec#down, require: exec#warm}
