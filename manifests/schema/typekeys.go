@@ -39,6 +39,7 @@ var TypeKeys = []model.Property{
 	{Name: "run_as", Kind: model.Line},
 	{Name: "owns", Kind: model.Lines},
 	{Name: "prune", Kind: model.Bool},
+	{Name: "auto_prune", Kind: model.Bool},
 	{Name: "refresh", Kind: model.Bool},
 	{Name: "undo", Kind: model.Bool},
 	{Name: "lockout", Kind: model.Bool},

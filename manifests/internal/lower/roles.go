@@ -37,6 +37,15 @@ func findOutermost(way []*use) *instance {
 	return way[at].instance
 }
 
+// isAutoPruned reports whether each declaration of the resource is in a role with `auto_prune: true`. Only the outermost
+// role counts, so that a role is never removed in part because it contains such a role.
+func (r *resource) isAutoPruned() bool {
+	return !slices.ContainsFunc(r.ways, func(way []*use) bool {
+		in := findOutermost(way)
+		return in == nil || !in.folder.AutoPrune
+	})
+}
+
 // listDefaulted returns the properties that an instance of a script type does not set. It returns nil for other resources.
 func (r *resource) listDefaulted() (names []string) {
 	if r.in == nil || r.in.program != r {

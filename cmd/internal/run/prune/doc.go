@@ -39,6 +39,8 @@
 //	purge.go, keep.go               what a purge skips; keep: true
 //	own.go, found.go                own: true; found objects
 //	access.go                       access, which ends even without pruning
+//	auto.go                         lines, blocks and jobs, which go even without pruning
+//	noted.go                        which orphans an earlier apply has reported
 //	ledger.go, traces.go            writing records during an apply
 //	history.go, stopped.go          failures in earlier applies
 //	paths.go                        paths that are equal through symlinks or case

@@ -57,7 +57,7 @@ vars:
     default: 0s
     pattern: '^[0-9]+(s|m|min|h|d)$'
     description: how long the job may fail or be overdue before that is a fault, such as 2h
-  ensure: {enum: [present], description: "to remove a job, delete it from the manifest and prune"}
+  ensure: {enum: [present], description: "to remove a job, delete it from the manifest"}
 check:
   - that: var.name matches "^[A-Za-z0-9][A-Za-z0-9_.-]*$"
     message: the name becomes part of a unit's name, so use only letters, digits, "_", "." and "-"
@@ -69,6 +69,7 @@ check:
     message: the name of a variable has only letters, digits and "_", and does not begin with a digit
   - that: 'all(values(var.environment), toJSON(#) startsWith "\"")'
     message: the value of a variable is text, and no list or map
+auto_prune: true # otherwise a renamed job would run twice
 after: ["user#${var.user}"]
 alerts:
   due:
