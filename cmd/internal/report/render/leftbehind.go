@@ -9,16 +9,42 @@ import (
 	"github.com/settle-cm/settle/model/shelltext"
 )
 
-// leftBehindNotes returns the notes about orphaned objects (no longer declared, but still on the host), one for each reason
-// they were not removed. A final note names the run's backup, if any.
-func leftBehindNotes(r *model.Report) (notes []model.Problem) {
+// leftBehindNotes returns the notes about orphaned objects (no longer declared, but still on the host). The objects that an
+// earlier apply has reported are only counted. A final note names the run's backup, if any.
+func leftBehindNotes(r *model.Report) []model.Problem {
+	fresh, noted := splitLeftBehind(r)
+	notes := noteByReason(fresh)
+	if len(noted) > 0 {
+		advice := model.Advice{Message: "still left behind: " + model.CountNoun(len(noted), "object"), Suggestion: "-v shows the notes"}
+		notes = append(notes, model.Problem{Advice: advice, Note: true})
+	}
+	if r.Backup != nil && !isBackupNamed(r) {
+		notes = append(notes, noteBackup(r.Run, r.Backup))
+	}
+	return notes
+}
+
+// splitLeftBehind returns the orphaned objects that need a note, and those whose note an earlier apply has printed.
+func splitLeftBehind(r *model.Report) (fresh, noted []model.LeftBehind) {
+	for _, l := range r.LeftBehind {
+		switch {
+		case r.IsTask: // a task never prunes, so the next apply reports the orphans
+		case l.Access == model.AccessUnmet: // it has a row
+		case l.Access == model.AccessClosed && l.Kept == "":
+		case l.IsNoted:
+			noted = append(noted, l)
+		default:
+			fresh = append(fresh, l)
+		}
+	}
+	return fresh, noted
+}
+
+// noteByReason returns one note for each reason why objects of list were not removed.
+func noteByReason(list []model.LeftBehind) (notes []model.Problem) {
 	var reasons []model.LeftBehind // ID and Object are unset
 	byReason := map[model.LeftBehind][]model.LeftBehind{}
-	for _, l := range r.LeftBehind {
-		// Open access is reported as unmet, and a closed account needs no note.
-		if l.Access == model.AccessUnmet || l.Access == model.AccessClosed && l.Kept == "" {
-			continue
-		}
+	for _, l := range list {
 		key := model.LeftBehind{Kept: l.Kept, Moved: l.Moved, WaitsFor: l.WaitsFor, InvalidType: l.InvalidType}
 		if l.Access == model.AccessKept && l.WaitsFor == "" { // postponed removals all get the same advice
 			key.Access = l.Access
@@ -28,14 +54,8 @@ func leftBehindNotes(r *model.Report) (notes []model.Problem) {
 		}
 		byReason[key] = append(byReason[key], l)
 	}
-	if r.IsTask { // a task never prunes, so the next apply reports the orphans
-		reasons = nil
-	}
 	for _, key := range reasons {
 		notes = append(notes, model.Problem{Advice: adviseOnLeftBehind(key, byReason[key]), Note: true})
-	}
-	if r.Backup != nil && !isBackupNamed(r) {
-		notes = append(notes, noteBackup(r.Run, r.Backup))
 	}
 	return notes
 }

@@ -127,7 +127,7 @@ func (m *markdownReport) tables(r *model.Report, listed []bool) {
 		rows = append(rows, markdownRow(row))
 	}
 	for i := range r.Resources {
-		if o := &r.Resources[i]; o.Status == model.Stable && !o.Brief.IsBuild {
+		if o := &r.Resources[i]; o.Status == model.Stable && !o.Brief.IsBuild && !hasDroppedRefresh(o) {
 			unchanged = append(unchanged, markdownRow(resourceRow(r, o, Options{})))
 		}
 	}

@@ -97,10 +97,14 @@ func cutExcerpt(before, after string) (string, string) {
 
 // listDetails returns the notes that only --verbose shows, or nil without that flag.
 func listDetails(r *model.Report, o Options) (notes []model.Problem) {
+	if !o.Verbose {
+		return nil
+	}
 	for _, w := range r.Warnings {
-		if w.IsDetail && o.Verbose {
+		if w.IsDetail {
 			notes = append(notes, w)
 		}
 	}
-	return notes
+	_, noted := splitLeftBehind(r)
+	return append(notes, noteByReason(noted)...)
 }

@@ -32,6 +32,9 @@ func reasonText(o *model.ResourceReport) string {
 	if o.Status == model.MayRun { // "not found in PATH" would look like an error
 		reason = nameMissingProgram(reason)
 	}
+	if hasDroppedRefresh(o) {
+		reason = "refresh dropped: " + reason
+	}
 	phrases := strings.Split(reason, phraseEnd)
 	acts := o.IsCertain() || o.Status == model.Changed
 	switch action := shownAction(o); {
@@ -50,6 +53,11 @@ func reasonText(o *model.ResourceReport) string {
 	}
 	phrases = append(phrases, describeOwed(o), DescribeInstances(o.ID, o.Instances))
 	return escape.Text(strings.Join(slices.DeleteFunc(phrases, func(p string) bool { return p == "" }), phraseEnd))
+}
+
+// hasDroppedRefresh reports whether a guard has dropped the refresh of o. If a plan shows "may run", the guard may still pass.
+func hasDroppedRefresh(o *model.ResourceReport) bool {
+	return o.Status == model.Stable && o.Brief.DropsRefresh
 }
 
 func describeOwed(o *model.ResourceReport) string {

@@ -112,3 +112,14 @@ func walkTheSite(t *testing.T, c *chromium) {
 	}
 	c.quiet()
 }
+
+func TestStatusShowsTheFirstFaultWithoutItsAdvice(t *testing.T) {
+	h := health.Status{Time: morning, Checked: morning, Faults: []model.Fault{
+		{ID: "alert:disk", Text: "/ is full; delete something", Since: morning.Add(-2 * time.Hour)},
+		{ID: "check:site", Text: "502"},
+		{ID: "service#app", Text: "stopped"},
+	}}
+	if got, want := remarkOnFaults(&h), "alert:disk (for 2h): / is full; settle check shows 2 more faults"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
