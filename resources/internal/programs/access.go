@@ -32,8 +32,12 @@ func (k *kind) matchesAccess(left model.Leftover) bool {
 		return true
 	}
 	_, values, ok := readRecord(left)
+	return ok && k.givesAccess(values)
+}
+
+func (k *kind) givesAccess(values value.Map) bool {
 	isExcepted := k.Access.Except != nil && matches(values, k.Access.Except)
-	return ok && matches(values, k.Access.Only) && !isExcepted
+	return matches(values, k.Access.Only) && !isExcepted
 }
 
 func matches(values value.Map, choices map[string][]string) bool {

@@ -74,6 +74,7 @@ func (r *resource) reverse(c *change, have state, ask model.Ask) *model.Reversal
 	s.Account = cmp.Or(have[saysGate]...)
 	s.HasSecret = have.isPresent() && r.replacesSecret(c, former.Values)
 	r.markRevoked(&s, c, have, former)
+	s.Narrowing = r.findNarrowing(former)
 	if c.lost != "" {
 		return &model.Reversal{
 			Targets: []model.UndoTarget{s}, Lasting: "it " + c.lost,

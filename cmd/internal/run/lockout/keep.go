@@ -64,11 +64,11 @@ func (u *rollback) explainKept(n int) string {
 	return ""
 }
 
-// isAccess reports whether c decides who may log in or become root. The firewall does not count, and neither do sshd
-// settings other than the Allow and Deny lists.
+// isAccess reports whether c decides who may log in or become root. Of sshd's settings, only the Allow and Deny lists
+// count. A firewall rule counts only if its sources were narrowed: any other rule has to go back with the program behind it.
 func isAccess(c undo.Change) bool {
 	switch layer := tested.FindLayer(c.Subject); {
-	case layer == tested.LayerAccounts, layer == tested.LayerKeys, revokesInDatabase(c):
+	case layer == tested.LayerAccounts, layer == tested.LayerKeys, revokesInDatabase(c), c.Narrows:
 		return true
 	case layer == tested.LayerLogin && c.Subject.Kind == model.ObjectPackage: // a new admin may need sudo
 		return c.WasAbsent

@@ -76,6 +76,8 @@ func nameReentries(reentries []undo.Reentry) (names []string) {
 
 func nameReentry(way model.Reentry) string {
 	switch {
+	case way.Rule != "":
+		return way.Rule
 	case way.Comment != "":
 		return fmt.Sprintf("the key %s (%.60q) of %s", way.Key, way.Comment, way.Account)
 	case way.Key != "":

@@ -80,7 +80,8 @@ func (c *choice) keepForRemovedAccount(cand *candidate) *model.Stayed {
 // mayBeAccess saves the additional plans for a run that has changed nothing related to logins.
 func mayBeAccess(it *item) bool {
 	isGate := it.IsGate && it.Kind != model.ObjectCommand
-	return isGate || it.Revokes || model.FindGrantor(it.Name) != ""
+	isRevoked := it.Revokes || it.Narrowing != nil
+	return isGate || isRevoked || model.FindGrantor(it.Name) != ""
 }
 
 // HasWork reports whether a step of a rollback has restored something or tried to, or would.

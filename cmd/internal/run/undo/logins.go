@@ -23,6 +23,8 @@ type Change struct {
 	ID      string // the resource that changed it
 
 	IsChanged, CanRestore, IsRefresh, WasAbsent bool
+	// Narrows is set for a firewall rule that the run has replaced with rules for fewer sources, and for those rules.
+	Narrows bool
 
 	Owners      []string // ids of all resources that changed it
 	Subscribers []string // ids of their subscribers
@@ -49,10 +51,11 @@ type Ruling struct {
 // ListChanges returns a Change for each item of the record. Former, Present and RefreshesRegressed are not set.
 func (r *Record) ListChanges() []Change {
 	changes := make([]Change, len(r.items))
+	narrowing := r.listNarrowing()
 	for n, it := range r.items {
 		changes[n] = Change{
 			Subject: it.UndoTarget, ID: it.ID, CanRestore: it.canRestore(), IsRefresh: it.isRefresh(),
-			WasAbsent: it.Former.IsAbsent,
+			WasAbsent: it.Former.IsAbsent, Narrows: narrowing[it.Object],
 		}
 	}
 	for _, s := range r.listSteps() {

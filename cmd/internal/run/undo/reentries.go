@@ -35,6 +35,9 @@ func (a *attempt) listReentries() (reentries []Reentry) {
 		for _, s := range a.choice.owners[node.item] {
 			closure = closure.Join(Closure{IDs: []string{s.ID}, IsRemoval: s.IsRemoval})
 		}
+		if it := a.record.items[node.item]; a.record.isNarrowed(it) {
+			reentries = append(reentries, Reentry{model.Reentry{Rule: a.opts.Redact(it.String())}, closure})
+		}
 		for _, way := range o.Reentries {
 			if a.manifest.Resources[n].Sensitive {
 				way.Comment = ""

@@ -31,6 +31,7 @@ prune: true
 x-settle-access: # internal to settle
   remove: true
   except: {zone: [drop, block], service: [""], port: [""]} # a source that is shut out
+  source: source
   while: [firewalld, firewalld_rule]
 after:
   - package#firewalld

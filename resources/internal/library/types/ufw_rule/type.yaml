@@ -66,6 +66,7 @@ prune: true
 x-settle-access: # internal to settle
   remove: true
   only: {action: [allow, limit], direction: [in, routed]}
+  source: from
   while: [ufw, ufw_rule]
 after:
   - package#ufw
