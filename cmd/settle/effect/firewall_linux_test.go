@@ -32,3 +32,25 @@ func (h host) testKeptRule(t *testing.T) {
 	h.expect(t, "settle apply -q", 1, kept)
 	h.expect(t, "settle forget ufw_rule#ssh && settle apply -q && settle status", 0, "!keep ssh open")
 }
+
+func (h host) testUndoOfNarrowedRule(t *testing.T) {
+	apply := func(from string) {
+		t.Helper()
+		h.declare(t, "prune: true", "ufw_rule: [db: {port: 5432, protocol: tcp, from: "+from+"}]", "file: [/srv/other: {content: '"+from+"'}]")
+		h.expect(t, "settle apply --again", 0)
+	}
+	const rules = "ufw show added"
+	apply("any")
+	apply("[10.0.0.7, 10.0.0.8]")
+	h.expect(t, "settle undo --yes", 0, "stays closed: ufw_rule 5432")
+	h.expect(t, "grep any /srv/other; "+rules, 0, "10.0.0.7", "10.0.0.8", "!allow 5432/tcp")
+
+	apply("[10.0.0.7]")
+	h.expect(t, "settle undo --yes", 0, "stays closed: ufw_rule 5432")
+	h.expect(t, rules, 0, "10.0.0.7", "!10.0.0.8")
+	h.expect(t, "settle undo --yes --force --only ufw_rule#db", 0, "open again")
+	h.expect(t, rules, 0, "10.0.0.7", "10.0.0.8")
+
+	h.declare(t, "prune: true", "file: [/srv/other: {content: a}]")
+	h.expect(t, "settle apply --again && "+rules, 0, "(None)")
+}

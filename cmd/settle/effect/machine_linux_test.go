@@ -17,6 +17,8 @@ echo "127.0.0.1 $(cat /etc/ssh/ssh_host_ed25519_key.pub)" >/root/.ssh/known_host
 printf 'HostName 127.0.0.1\nIdentityFile /root/effect\nKexAlgorithms curve25519-sha256\n' >/root/.ssh/config`)
 	t.Run("sudoers", h.testSudoers)
 	t.Run("firewall", h.testKeptRule) // before any login is known
+	t.Run("narrowing", h.testUndoOfNarrowedRule)
+	t.Run("older", h.testOlderAccounts)
 	t.Run("own", h.testOwn)
 	t.Run("held package", h.testHeldPackage)
 	t.Run("needs", h.testNeedsOfUnits)

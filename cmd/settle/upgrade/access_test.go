@@ -76,3 +76,33 @@ func TestTheFirstRunClosesRecordedAccess(t *testing.T) {
 		}
 	})
 }
+
+// 0.12 has recorded each line as ending with its declaration, although it left a deleted line behind.
+func TestTheFirstRunRemovesNoLine(t *testing.T) {
+	machine.Require(t)
+	eachReleaseWith(t, "granted", func(s site) {
+		if s.release != "5c0b5bf" {
+			s.Skip("this release is not 0.12")
+		}
+		m := machine.StartOffline(s)
+		m.Install(s, "sudo ufw")
+		if err := os.CopyFS(filepath.Join(m.Share, "granted"), os.DirFS(filepath.Join(s.dir, "granted"))); err != nil {
+			s.Fatal(err)
+		}
+		const (
+			show        = "bash /share/granted/server.sh show"
+			apply       = "/share/settle apply --state-dir /var/lib/left-open /share/granted/settle.yaml"
+			withLine    = "cp /share/granted/former.yaml /share/granted/settle.yaml; "
+			withoutLine = "sed '/- line:/d' /share/granted/former.yaml >/share/granted/settle.yaml; "
+		)
+		m.Shell(s, "bash /share/granted/server.sh load")
+		before := m.Shell(s, show)
+		for _, manifest := range []string{withoutLine, withoutLine, withLine} {
+			m.Shell(s, manifest+apply+" --detailed-exitcode")
+			if diff := cmp.Diff(before, m.Shell(s, show)); diff != "" {
+				s.Fatalf("the upgrade has changed the server:\n%s", diff)
+			}
+		}
+		m.Shell(s, withoutLine+apply+"; test ! -s /etc/left-open.conf")
+	})
+}
