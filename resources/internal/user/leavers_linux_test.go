@@ -63,7 +63,7 @@ func (m box) testLeavers(t *testing.T) {
 	apply(lea+home+leasFile, 0)
 	apply(home+leasFile, 0, "file#/home/lea still needs it", "!(login)")
 	m.settle(t, "sed -i 's/prune: true/prune: {max: 0}/; /lea.conf/d' /share/leavers.yaml; settle apply"+flags, 1, "user#lea (login) failed", "max: 0")
-	apply(home, 0, "user#lea (login)", "file#/home/lea still needs it")
+	apply(home, 0, "user#lea (login)", "left behind")
 	m.settle(t, expiry, 0, "<2>")
 	reopenAfterPlan("lea")
 	apply(home+"- user: [{zed: {}}]\n", 0)
