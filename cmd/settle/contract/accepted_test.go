@@ -3,19 +3,27 @@
 package contract_test
 
 import (
-	"maps"
-	"slices"
+	"regexp"
 	"strings"
 )
 
 // acceptedKinds lists the repairs since the last release. A release empties it.
 var acceptedKinds = []acceptedKind{
-	{"a line or block is removed without prune", reportsInTree("goes without prune")},
+	{"a line or block is removed without prune", releaseLeavesLine},
 }
 
-// reportsInTree accepts a difference if a report of this tree contains text.
-func reportsInTree(text string) func(difference) bool {
-	return func(d difference) bool {
-		return slices.ContainsFunc(slices.Collect(maps.Values(d.tree)), func(value string) bool { return strings.Contains(value, text) })
+var idOfLineOrBlock = regexp.MustCompile(`^"(line|block)#`)
+
+// releaseLeavesLine accepts a difference if the release leaves a line or block behind only because pruning is off.
+func releaseLeavesLine(d difference) bool {
+	for key, id := range d.release {
+		entry, isID := strings.CutSuffix(key, ".id")
+		if !isID || !strings.Contains(entry, ".left_behind[") {
+			continue
+		}
+		if idOfLineOrBlock.MatchString(id) && d.release[entry+".kept"]+d.release[entry+".waits_for"] == "" {
+			return true
+		}
 	}
+	return false
 }
