@@ -52,5 +52,5 @@ func (h host) testUndoOfNarrowedRule(t *testing.T) {
 	h.expect(t, rules, 0, "10.0.0.7", "10.0.0.8")
 
 	h.declare(t, "prune: true", "file: [/srv/other: {content: a}]")
-	h.expect(t, "settle apply --again && "+rules, 0, "!5432")
+	h.expect(t, "settle apply -q --again && "+rules, 0, "!5432")
 }
