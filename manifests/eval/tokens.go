@@ -9,7 +9,7 @@ import (
 	"github.com/settle-cm/settle/manifests/internal/secretparts"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/condition"
-	"github.com/settle-cm/settle/model/environ"
+	"github.com/settle-cm/settle/model/envname"
 	"github.com/settle-cm/settle/model/secret"
 	"github.com/settle-cm/settle/model/value"
 )
@@ -95,7 +95,7 @@ func (e *Env) rateEntries(name string, given any, inSecrets bool) {
 func (e *Env) rateEnviron(name, text string) {
 	level := secret.Rate(name, text)
 	e.rate(text, level)
-	isPublic := secret.IsPath(text) || environ.IsOfSession(name) || environ.IsOfJob(name) || environ.IsOfRelease(name)
+	isPublic := secret.IsPath(text) || envname.IsOfSession(name) || envname.IsOfJob(name) || envname.IsOfRelease(name)
 	if level == secret.Probable || level == secret.Plain && secret.IsLongEnough(text) && !isPublic {
 		e.rated.unstored = entry.Put(e.rated.unstored, text, name)
 	}

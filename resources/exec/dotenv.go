@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/envname"
 	"github.com/settle-cm/settle/resources/internal/check"
 )
 
@@ -51,9 +52,11 @@ func (c *command) readDotenv(key []byte, who account) []impliedInput {
 	return []impliedInput{in}
 }
 
-// isSetElsewhere reports whether a variable belongs to the user's session, or is under `environment`, which has its own digest.
+// isSetElsewhere reports whether a variable belongs to the user's session, is excluded under `inputs`, or is under `environment`,
+// which has its own digest.
 func (c *command) isSetElsewhere(name string) bool {
-	return sessionVariable().MatchString(name) || slices.ContainsFunc(c.env, func(p pair) bool { return p.key == name })
+	return envname.IsOfSession(name) || slices.Contains(c.inputs.excludedVariables, name) ||
+		slices.ContainsFunc(c.env, func(p pair) bool { return p.key == name })
 }
 
 // listDotenvPaths returns the paths that a stored command needs.

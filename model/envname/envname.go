@@ -1,6 +1,6 @@
-// Package environ recognises the environment variables that describe a login session, a CI job or a release. The
+// Package envname recognises the environment variables that describe a login session, a CI job or a release. The
 // loader calls it to decide which values a state may store, and package exec to decide which variables are inputs.
-package environ
+package envname
 
 import "github.com/settle-cm/settle/model"
 
