@@ -55,8 +55,8 @@ b: "{{ lookup('file', 'db1.key') }}"`
 			values: pairs, "out.j2": peers, ".gitignore": "*.pub", "web1.pub": "a", "db1.pub": "b",
 		}, "db1.pub web1.key web1.pub"},
 		{"the host reads another entry", files{"out.j2": "{{ keys.db1 }}"}, both},
-		{"the host reads the whole map", files{"out.j2": "{{ keys.values() | join }}"}, both},
-		{"a declared fact may select any entry", files{
+		{"the host loops over the map", files{"out.j2": "{% for k in keys.values() %}{{ k }}{% endfor %}"}, both},
+		{"an entry is named behind a declared fact", files{
 			"settle.yaml": ownFact + declared + rendersJinja,
 			"out.j2":      "{{ keys[inventory_hostname] }}{% if host.stage %}{{ keys.db1 }}{% endif %}",
 		}, both},
