@@ -21,8 +21,10 @@ printf 'HostName 127.0.0.1\nIdentityFile /root/effect\nKexAlgorithms curve25519-
 	t.Run("held package", h.testHeldPackage)
 	t.Run("needs", h.testNeedsOfUnits)
 	t.Run("login", h.testClosedLogin)
+	t.Run("unread", h.testUnread)
 	t.Run("sshd", h.testSettings)
 	t.Run("socket", h.testSocket)
+	t.Run("unread behind the socket", h.testUnreadBehindSocket)
 }
 
 type host struct{ *machine.Machine }

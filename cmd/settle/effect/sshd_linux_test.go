@@ -44,7 +44,8 @@ func (h host) testSettings(t *testing.T) {
 	edit := func(kind, properties string) string {
 		return kind + ": [a: {path: /etc/ssh/sshd_config, " + properties + "}]"
 	}
-	h.Shell(t, "cp /etc/ssh/sshd_config /srv/stock")
+	// A running sshd would have to read each file.
+	h.Shell(t, "cp /etc/ssh/sshd_config /srv/stock; systemctl stop ssh; mkdir -p /run/sshd")
 	for _, c := range []struct{ name, before, resource, note string }{
 		{"no Include", "sed -i /^Include/d sshd_config", dropIn("a.conf", setting), unread},
 		{"no extension", "", dropIn("a", setting+"\r\nUsePAM yes\r\n"), unread},
