@@ -40,20 +40,27 @@ declared=$(cat settle.yaml); sed -i s/16mb/8MB/ settle.yaml; settle apply; echo 
 	declare()
 	w.expect(t, "grep ^test_config /usr/local/lib/settle-alert-postgres; settle apply --strict; settle check", 0, "!held")
 
-	t.Log("a valid setting that needs a restart is an alert, until it becomes invalid")
+	t.Log("a valid setting that needs a restart is unmet, until it becomes invalid")
 	declare(valid, "shared_preload_libraries = auto_explain")
-	w.expect(t, "settle apply --strict", 0)
-	w.expect(t, "settle check", 1, "1 fault", "alert:postgres#tuned/settings", "shared_preload_libraries in "+file+":1; restart PostgreSQL")
-	w.expect(t, "echo 'max_connections = many' >>"+file+"; settle check", 1, "1 fault", "check:postgres#tuned/config", "max_connections", "!restart")
-	w.expect(t, "settle apply; "+restart+"settle check", 0)
+	w.expect(t, "settle apply", 1, "shared_preload_libraries in "+file+":1; restart PostgreSQL", "!undone")
+	w.expect(t, "settle check", 1, "alert:postgres#tuned/settings", "shared_preload_libraries in "+file+":1; restart PostgreSQL")
+	w.expect(t, "echo 'max_connections = many' >>"+file+"; settle check", 1, "check:postgres#tuned/config", "max_connections", "!alert:postgres")
+	w.expect(t, "settle apply", 1, "restart PostgreSQL")
+	w.expect(t, restart+"settle apply; settle check", 0)
 
 	t.Log("the setting of an extension")
 	declare(valid, `shared_preload_libraries = auto_explain\nauto_explain.log_analyze = maybe`)
 	w.expect(t, "settle apply", 1, "auto_explain.log_analyze = 'maybe' is invalid", "config passes again")
 
 	declare()
-	w.expect(t, "settle apply; settle check", 1, "removal of a setting", "shared_preload_libraries")
-	w.expect(t, restart+"settle check", 0)
+	w.expect(t, "settle apply", 1, "removal of a setting", "shared_preload_libraries")
+	w.expect(t, restart+"settle apply; settle check", 0)
+
+	t.Log("a setting without a reload is unmet")
+	declare(valid, "work_mem = 9MB", "notify: service#postgresql@"+version+"-main", "")
+	// PostgreSQL has a file's time only in seconds.
+	w.expect(t, `began=$(date +%s); until [ "$(date +%s)" != "$began" ]; do :; done; settle apply`, 1, "has not read "+file)
+	w.expect(t, "systemctl reload postgresql@"+version+"-main; settle apply", 0)
 
 	t.Log("the run restarts the server, which then stays down")
 	declare(valid, "work_mem = 32mb", "notify: service#postgresql@"+version+"-main", "notify: exec#restart")

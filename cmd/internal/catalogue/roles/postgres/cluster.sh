@@ -97,6 +97,9 @@ SQL
 
 test_settings() {
   read_message <<'SQL' || return 0
+-- A query of pg_file_settings resets this time.
+SELECT pg_conf_load_time() AS loaded \gset
+
 SELECT CASE
   WHEN f.sourcefile IS NULL THEN format('PostgreSQL has not taken the removal of a setting (%s); restart PostgreSQL', error)
   ELSE format('PostgreSQL has not taken %s in %s:%s; %s', f.name, f.sourcefile, f.sourceline,
@@ -104,6 +107,14 @@ SELECT CASE
   END
 FROM pg_file_settings f LEFT JOIN pg_settings s ON lower(s.name) = lower(f.name)
 WHERE error IS NOT NULL;
+
+-- The view counts a setting as applied if a reload would apply it.
+SELECT format('PostgreSQL has not read %s since it changed; reload PostgreSQL, and let the file notify its service',
+  f.sourcefile)
+FROM pg_file_settings f JOIN pg_settings s ON lower(s.name) = lower(f.name)
+WHERE applied AND (pg_stat_file(f.sourcefile)).modification BETWEEN :'loaded' AND now()
+  AND lower(f.setting) NOT IN (lower(s.setting), lower(current_setting(s.name)))
+GROUP BY f.sourcefile;
 SQL
   # The check config reports an invalid setting. A restart would then leave the server down.
   if [[ -n $message && -z $(print_start_errors) ]]; then
