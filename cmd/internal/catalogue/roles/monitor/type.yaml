@@ -148,7 +148,8 @@ resources:
 
             [Timer]
             # After a boot, the services have five minutes to start.
-            OnActiveSec=5min
+            # OnActiveSec would begin anew at each daemon-reload.
+            OnBootSec=5min
             OnUnitActiveSec=5min
             AccuracySec=5s
 
