@@ -92,6 +92,21 @@
       refused: has local changes
       verify: grep -x only-data app/other.ini && grep -x only-version app/version && git -C app show mine:version | grep -x hotfix
 
+- name: a file resource sets the mode of a script
+  files: {commit: *commit}
+  setup: git init -qb main origin; sh commit origin 1
+  resources: |
+    - git: ["@DIR@/app": {url: "@DIR@/origin"}]
+    - file: ["@DIR@/app/version": {mode: "0755", require: "git#@DIR@/app"}]
+  may_run: ["*"]
+  waives: {edit: it reads no file of the project}
+  verify: test -x app/version
+  then:
+    - do: echo >origin/tool; git -C origin add tool; sh commit origin 2
+      verify: grep -x 2 app/version && test -x app/version && test ! -x app/tool
+    - do: chmod +x origin/tool; git -C origin add tool; sh commit origin 2
+      verify: test -x app/tool
+
 - name: as a user, with a password
   offline: true
   shares: checkouts

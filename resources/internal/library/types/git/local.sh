@@ -21,7 +21,7 @@ list_prefixes() { echo && list_submodules '' | sed -n 's,^present \(.*\),\1/,p';
 # list_files OPTION… prints the files to which git status gives a state, also in the submodules.
 list_files() {
   list_prefixes | while IFS= read -r prefix; do
-    git -C "$path/$prefix" status --porcelain -z --no-renames --ignore-submodules=all "$@" | tr '\0' '\n' | while IFS= read -r line; do
+    git -c "$modeless" -C "$path/$prefix" status --porcelain -z --no-renames --ignore-submodules=all "$@" | tr '\0' '\n' | while IFS= read -r line; do
       line=${line#???}
       case /$line in */__pycache__/*) ;; *) printf '%s\n' "$prefix${line%/}" ;; esac
     done
