@@ -68,7 +68,10 @@ type entrySet struct {
 // the given entries.
 func (f *entryFilter) choose(paths [][]string, load func(withheld []string) []*inspection) ([]string, *entryRefusal) {
 	sets := f.listSets(paths)
-	if len(sets) == 0 || f.isPreview && !slices.ContainsFunc(sets, (*entrySet).mayBeRefused) {
+	if f.isPreview {
+		sets = slices.DeleteFunc(sets, func(s *entrySet) bool { return !s.mayBeRefused() })
+	}
+	if len(sets) == 0 {
 		return nil, nil
 	}
 	t := trial{load: load, whole: load(nil)}
@@ -78,15 +81,14 @@ func (f *entryFilter) choose(paths [][]string, load func(withheld []string) []*i
 	}
 	readsNone := slices.EqualFunc(t.whole, load(all), haveSameResult)
 	for _, set := range sets {
-		if set.isUnseen && !set.isOfHost {
+		if set.isUnseen && !set.isOfHost { // a key may equal a group's name by chance, so send these entries
 			continue
 		}
 		isUnread := readsNone || t.isUnread(set.ids, set.reach)
-		isOpen := set.isUnseen && (isUnread || !f.isEveryRead(&t, set)) || !isUnread && set.mayBeRefused() && set.reach <= mapuse.Whole
-		switch {
+		switch isOpen := t.isOpen(set, isUnread); {
 		case isOpen && f.payload.mayRefuseEntries():
 			return nil, f.refuse(set)
-		case isOpen && f.payload.IsLocal:
+		case isOpen && f.payload.IsLocal: // nothing is sent
 		case isOpen || isUnread:
 			t.withheld = append(t.withheld, set.ids...)
 		case !f.isPreview:
@@ -97,12 +99,8 @@ func (f *entryFilter) choose(paths [][]string, load func(withheld []string) []*i
 }
 
 func (s *entrySet) mayBeRefused() bool {
-	return s.isOfHost && (s.isUnseen || s.reach == mapuse.Whole || s.reach == mapuse.PassedOn)
-}
-
-// isEveryRead reports whether the load reads each entry of the set, so that an unseen use can read nothing more.
-func (f *entryFilter) isEveryRead(t *trial, set *entrySet) bool {
-	return !slices.ContainsFunc(set.ids, func(id string) bool { return t.isUnread([]string{id}, set.reach) })
+	isUnnamed := s.reach == mapuse.Whole || s.reach == mapuse.PassedOn
+	return s.isOfHost && (s.isUnseen || isUnnamed)
 }
 
 // trial compares loads that lack some entries with the load that has all.
@@ -119,6 +117,21 @@ func (t *trial) isUnread(ids []string, reach mapuse.Reach) bool {
 		isSame = haveSameProperties
 	}
 	return slices.EqualFunc(t.whole, t.load(slices.Concat(t.withheld, ids)), isSame)
+}
+
+// isOpen reports whether the host may read an entry of the set that no expression names. isUnread is the result of
+// t.isUnread for the whole set.
+func (t *trial) isOpen(set *entrySet, isUnread bool) bool {
+	switch {
+	case !set.mayBeRefused():
+		return false
+	case isUnread:
+		return set.isUnseen
+	case set.reach <= mapuse.Whole:
+		return true
+	}
+	// An unseen use is harmless if the evaluated expressions select every entry anyway.
+	return slices.ContainsFunc(set.ids, func(id string) bool { return t.isUnread([]string{id}, set.reach) })
 }
 
 // withholdUnread bisects a set of which the host reads at least one entry.

@@ -95,12 +95,14 @@
         settle apply --undo auto bare.yaml | tr -s ' \n' ' ' | grep 'port 2200.*check:settle/port passes again'
         ufw allow from 10.9.0.5 # that does not help the caller
         SSH_CONNECTION='192.0.2.1 5000 192.0.2.2 2222' settle apply --undo auto --again bare.yaml | tr -s ' \n' ' ' | grep 'closes for 192.0.2.1.*passes again'
-        SSH_CONNECTION='10.9.0.5 5000 192.0.2.2 2222' settle apply --undo auto --again bare.yaml; settle undo --yes bare.yaml
+        SSH_CONNECTION='10.9.0.5 5000 192.0.2.2 2222' settle apply --undo auto --again bare.yaml | tr -s ' \n' ' ' | grep 'sshd has not read'
+        settle undo --yes bare.yaml
         ufw delete allow from 10.9.0.5
         useradd -p '*' -s /bin/sh leaver; mkdir /srv/sudoers.d # the rule of a successor stays
         printf '%s\n' '- user: [leaver: {locked: true}]' '- file: [/srv/sudoers.d/next: {content: "next ALL=(ALL) ALL"}]' >>bare.yaml
         settle apply --undo auto --again bare.yaml | tr -s ' \n' ' ' | grep 'check:settle/port passes again.*may have replaced leaver'
         userdel leaver; rm -r /root/.ssh/authorized_keys2 /srv/sudoers.d /etc/ssh/sshd_config.d/match.conf
+        systemctl restart ssh # the restored file is newer than the running sshd
       stable: true
     - do: | # so it does with a directory service, unless sshd has not run before
         install -D /dev/null /etc/sssd/sssd.conf
