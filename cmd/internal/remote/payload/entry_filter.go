@@ -75,11 +75,7 @@ func (f *entryFilter) choose(paths [][]string, load func(withheld []string) []*i
 		return nil, nil
 	}
 	t := trial{load: load, whole: load(nil)}
-	var all []string
-	for _, set := range sets {
-		all = append(all, set.ids...)
-	}
-	readsNone := slices.EqualFunc(t.whole, load(all), haveSameResult)
+	readsNone := t.isUnread(listIDs(sets), mapuse.None)
 	for _, set := range sets {
 		if set.isUnseen && !set.isOfHost { // a key may equal a group's name by chance, so send these entries
 			continue
@@ -96,6 +92,13 @@ func (f *entryFilter) choose(paths [][]string, load func(withheld []string) []*i
 		}
 	}
 	return t.withheld, nil
+}
+
+func listIDs(sets []*entrySet) (ids []string) {
+	for _, set := range sets {
+		ids = append(ids, set.ids...)
+	}
+	return ids
 }
 
 func (s *entrySet) mayBeRefused() bool {
@@ -207,8 +210,14 @@ func (f *entryFilter) describe(path []string) (set entrySet, pattern []string) {
 			set.example, set.isOfHost = path[:n+2], named != nil && !isBelowOwn
 		}
 	}
+	f.addUses(&set, path[0], keys)
+	return set, pattern
+}
+
+// addUses sets the fields of set that depend on how the manifest uses the variable.
+func (f *entryFilter) addUses(set *entrySet, variable string, keys []mapuse.Key) {
 	set.isUnseen = f.found.NeedsHost
-	for _, use := range f.findUses(path[0]) {
+	for _, use := range f.findUses(variable) {
 		reach := use.Reach(keys)
 		isOpen := reach == mapuse.Whole || reach == mapuse.Computed
 		isUnseen := isOpen && f.isBlind && !f.found.hasEvaluated(use.Text)
@@ -217,7 +226,6 @@ func (f *entryFilter) describe(path []string) (set entrySet, pattern []string) {
 		}
 		set.reach, set.isUnseen = max(set.reach, reach), set.isUnseen || isUnseen
 	}
-	return set, pattern
 }
 
 func (f *entryFilter) findUses(name string) []mapuse.Use {
