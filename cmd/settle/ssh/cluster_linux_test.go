@@ -70,7 +70,7 @@ func (c cluster) changeHosts(t *testing.T) {
 	t.Helper()
 	t.Log("a host is down")
 	c.Shell(t, "ip link set web2 down")
-	c.do(t, "settle gather || settle apply", 75, `no change`, `^web2 +unreachable`)
+	c.do(t, "settle gather || settle apply --unreachable skip", 75, `no change`, `^web2 +unreachable`)
 	c.expectStatus(t, 75, "web2 +unreachable .*")
 	c.Shell(t, "ip link set web2 up")
 	c.expectServers(t, "web1 web2", "10.9.0.2 10.9.0.3")
