@@ -54,6 +54,9 @@ type Display struct {
 	Surroundings Surroundings
 	// Environ is the property `environment` as KEY=VALUE. Values with a name such as NPM_TOKEN are redacted in reports.
 	Environ []string
+	// Compared is Command with only the declared secrets hidden, or "" if that is the same. It is never shown. Holds store its
+	// digest, which therefore does not depend on the names that count as tokens.
+	Compared string
 }
 
 // SpecFiles are the files that determine what a resource does.

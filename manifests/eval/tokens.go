@@ -24,9 +24,10 @@ type ratedValues struct {
 	variables entry.Secrets     // see RatedVariables
 	unstored  map[string]string // see UnstoredEnviron; the names by their values
 
-	probable    entry.Secrets     // see ProbableSecrets
-	credentials entry.Secrets     // of URLs, which are hidden only inside a URL
-	known       secretparts.Known // finds the results that derive from probable
+	probable    entry.Secrets // see ProbableSecrets
+	credentials entry.Secrets // of URLs, which are hidden only inside a URL
+
+	knownTokens, knownProbable secretparts.Known // find the results that derive from tokens and probable
 }
 
 // HideToken makes text a secret of the manifest that is not declared as one.
@@ -103,9 +104,13 @@ func (e *Env) rateEnviron(name, text string) {
 
 // runWithSecrets runs an expression, and hides the parts of its result that derive from a secret or a probable secret.
 func (e *Env) runWithSecrets(c *condition.Condition, code string) (any, error) {
+	count := len(e.secrets.Values())
 	result, err := e.hidden.Run(c, code, &e.secrets)
+	if len(e.secrets.Values()) > count && len(e.rated.tokens.Values()) > 0 {
+		e.rated.knownTokens.Follow(c, code, result, &e.rated.tokens)
+	}
 	if err == nil && len(e.rated.probable.Values()) > 0 {
-		e.rated.known.Follow(c, code, result, &e.rated.probable)
+		e.rated.knownProbable.Follow(c, code, result, &e.rated.probable)
 	}
 	return result, err
 }

@@ -39,6 +39,9 @@ func (c *checker) warnOfFact(fact ast.Node, texts ...ast.Node) {
 		return
 	}
 	name, _ := member.Property.(*ast.StringNode)
+	if name != nil && c.names.IsDeclaredFact != nil && c.names.IsDeclaredFact(name.Value) {
+		return
+	}
 	for _, n := range texts {
 		text, ok := n.(*ast.StringNode)
 		if !ok || name == nil || factValues[name.Value] == nil || text.Value == c.hosts[name.Value] { // a fact may be given

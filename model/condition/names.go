@@ -30,6 +30,8 @@ type Names struct {
 	Host  func(name string) (any, *Error)
 	Env   func(name string) (text string, isSet bool)
 	NoEnv func(name string) (any, *Error) // replaces Env if the environment is unknown, and returns an error; may be nil
+	// IsDeclaredFact reports whether the manifest declares a fact, which may replace a built-in fact. It may be nil.
+	IsDeclaredFact func(name string) bool
 	// Inventory returns a map with the part of the inventory that path can reach. Computed path elements are "". It may be
 	// nil.
 	Inventory func(path []string) (any, *model.Advice)

@@ -48,11 +48,11 @@ var (
 
 	pathValue = model.Pattern(`^(?:(?:~|\.\.?|/[a-z_.-]{2,}|/Users|/Volumes)/\S*|[\w.-]+\.(?:pem|key|crt|json|p12|pub|gpg|asc|txt)|` +
 		`[\w.-]+(?:/[\w.-]+)+\.[a-z][a-z\d]{1,3})$`)
-	// objectName matches a value that names a secret, as in image_pull_secret: registry-credentials.
-	objectName   = model.Pattern(`^[a-z]+(?:[.-][a-z]+)+$`)
-	numberedWord = model.Pattern(`^[A-Za-z]+\d+$`)
-	publicKey    = model.Pattern(`^(?:(?:sk-)?(?:ssh|ecdsa)-\S+ AAAA|age1|-----BEGIN (?:PGP )?PUBLIC)`)
-	urlValue     = model.Pattern(`^[a-z][a-z0-9+.-]*://\S*$`)
+	// secretReference matches the settings of Kubernetes that name a secret, as in image_pull_secret: registry-credentials.
+	secretReference = model.Pattern(`(?i)(?:pull|tls|existing)_?secret=[a-z\d]+(?:[.-][a-z\d]+)+$`)
+	numberedWord    = model.Pattern(`^[a-z]+\d+$`)
+	publicKey       = model.Pattern(`^(?:(?:sk-)?(?:ssh|ecdsa)-\S+ AAAA|age1|-----BEGIN (?:PGP )?PUBLIC)`)
+	urlValue        = model.Pattern(`^[a-z][a-z0-9+.-]*://\S*$`)
 )
 
 // RateName returns the highest level that a value with this name can have. Case does not matter.
@@ -97,7 +97,7 @@ func Rate(name, value string) Level {
 
 // refersToSecret reports whether value looks like the path or the name of a secret that is stored elsewhere.
 func refersToSecret(name, value string) bool {
-	return IsPath(value) || strings.HasSuffix(strings.ToUpper(name), "SECRET") && objectName().MatchString(value)
+	return IsPath(value) || secretReference().MatchString(name+"="+value)
 }
 
 // IsPasswordName reports whether a name suggests a credential. A name such as S3_KEY may identify an object instead.
@@ -109,7 +109,7 @@ func IsLongEnough(value string) bool {
 	return utf8.RuneCountInString(strings.TrimSpace(value)) >= TokenLength && !strings.HasPrefix(value, "${{")
 }
 
-// isShortPassword reports whether value has at least eight characters, with a letter and a digit. A word with a number, such as
+// isShortPassword reports whether value has at least eight characters, with a letter and a digit. A lower-case word with a number, such as
 // postgres16, is too likely to occur in other output.
 func isShortPassword(value string) bool {
 	const shortest = 8

@@ -11,11 +11,12 @@ func TestRate(t *testing.T) {
 	for want, pairs := range map[Level][]string{
 		Token: {
 			"NPM_TOKEN", "db_password", "CLIENT_SECRET", "OPENAI_API_KEY", "AWS_SECRET_ACCESS_KEY=/k7Qm2xW9/pL4vR8sT", "PUBLIC_DB_PASSWORD",
+			"JWT_SECRET=correct-horse-battery-staple",
 			"SSH_PRIVATE_KEY=-----BEGIN OPENSSH PRIVATE KEY-----\nb3Bl",
 		},
 		Probable: {
 			"DB_PASS", "MYSQL_PWD", "DEPLOY_KEY", "SECRET_KEY_BASE", "apiKey", "GH_PAT", "TOKEN_PROD", "SIGNING_KEY_BASE64", "APP_SALT",
-			"DB_PASSWORD=S3cr3t!pw", "image_pull_secret=registry-credentials", "NEXT_PUBLIC_MAP_TOKEN", "tls_private_key=/etc/ssl/private/app.key",
+			"DB_PASSWORD=Welcome2024", "image_pull_secret=registry-credentials", "NEXT_PUBLIC_MAP_TOKEN", "tls_private_key=/etc/ssl/private/app.key",
 			"SLACK_WEBHOOK_URL=https://hooks.example.org/T0/B0/k7Qm",
 		},
 		Plain: {

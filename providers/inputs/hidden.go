@@ -19,8 +19,8 @@ import (
 // hiddenSuffix follows the id of a command in the key of its stored hidden files.
 const hiddenSuffix = "\x00hidden"
 
-// uncountedNames matches git's data, and the files that editors, macOS and settle leave beside the sources.
-const uncountedNames = "{.git,.DS_Store,._*,.*.sw[a-p],.sw[a-p],.*.kate-swp,.#*,.*~,.*.settle-*}"
+// uncountedNames matches git's data, and what editors, macOS, linters, test runners and settle leave beside the sources.
+const uncountedNames = "{.git,.DS_Store,._*,.*.sw[a-p],.sw[a-p],.*.kate-swp,.#*,.*~,.*.settle-*,.coverage,.?*cache}"
 
 // HiddenPath is the argument of Memory.IsIgnored.
 type HiddenPath struct {

@@ -20,6 +20,8 @@ const linkedSuffix = "\x00linked"
 type link struct {
 	path string
 	glob string // the end of the pattern from **, which would apply behind the symlink
+
+	withHidden bool // the item is a directory, and no pattern
 }
 
 // recordLinks records the symlinks in dir that ** would have entered if they were directories.
@@ -34,7 +36,7 @@ func (d directory) recordLinks(dir string, entries []fs.DirEntry) {
 		below, _ := filepath.Rel(d.base, name) // name is below d.base
 		isEntered, _ := doublestar.Match(d.glob[:at]+"**/*", below)
 		if isEntered && !d.skips(name, true) {
-			d.walker.links = append(d.walker.links, link{name, d.glob[at:]})
+			d.walker.links = append(d.walker.links, link{name, d.glob[at:], d.withHidden})
 		}
 	}
 }
@@ -50,8 +52,7 @@ func (m *Memory) findLinked(ctx context.Context, q Query, s *scan) (Found, error
 }
 
 // listLinkPatterns returns an item of `inputs` for each symlink with a matching file behind it, also for nested symlinks. It
-// enters each target once, which ends a cycle. It skips a symlink if the sorted files already include files from the symlink
-// or its target.
+// enters each target once, which ends a cycle. It skips a symlink if the sorted files already include all files behind it.
 func listLinkPatterns(q *Query, links []link, files []file) (patterns []string) {
 	w := walker{Query: *q, dirs: map[string][]fs.DirEntry{}, links: slices.Clone(links)}
 	isEntered := map[link]bool{}
@@ -59,31 +60,35 @@ func listLinkPatterns(q *Query, links []link, files []file) (patterns []string) 
 		l := w.links[n]
 		name := absolute(q.Dir, l.path)
 		_, kind, _, _ := inspect(name) // a symlink that cannot be followed is no directory
-		if kind != isDirectory || hasBelow(files, l.path) {
+		if kind != isDirectory {
 			continue
 		}
 		target, _ := filepath.EvalSymlinks(name) // inspect has followed it
-		if isEntered[link{target, l.glob}] || w.coversTarget(target, files) {
+		key, relative := link{target, l.glob, l.withHidden}, w.makeRelative(target)
+		isAbove := path.Base(relative) == "." || path.Base(relative) == ".." // the command's directory, or one above it
+		if isEntered[key] || isAbove || w.skips(relative, true) {
 			continue
 		}
-		isEntered[link{target, l.glob}] = true
+		isEntered[key] = true
 		pattern := l.path // a directory includes its hidden files
-		if l.glob != "**" || IsPattern(l.path) {
+		if !l.withHidden || IsPattern(l.path) {
 			pattern = Escape(l.path) + "/" + l.glob
 		}
-		if behind, err := w.walkInput(nil, pattern); err == nil && len(behind) > 0 { // the command cannot read an unreadable directory either
+		isNew := func(f file) bool {
+			rest := strings.TrimPrefix(f.path, l.path)
+			return !hasPath(files, f.path) && !hasPath(files, relative+rest) && !hasPath(files, target+rest) && !w.skips(relative+rest, false)
+		}
+		// The command cannot read an unreadable directory either.
+		if behind, err := w.walkInput(nil, pattern); err == nil && slices.ContainsFunc(behind, isNew) {
 			patterns = append(patterns, pattern)
 		}
 	}
 	return patterns
 }
 
-// coversTarget reports whether the directory behind a symlink is excluded, or has input files under its own name.
-func (w *walker) coversTarget(target string, files []file) bool {
+// makeRelative returns a path without symlinks relative to the command's directory.
+func (w *walker) makeRelative(target string) string {
 	dir, _ := filepath.EvalSymlinks(w.Dir)
 	relative, _ := filepath.Rel(dir, target)
-	if path.Base(relative) == "." || path.Base(relative) == ".." { // the command's directory, or one above it
-		return true
-	}
-	return w.skips(relative, true) || slices.ContainsFunc([]string{relative, target}, func(dir string) bool { return hasBelow(files, dir) })
+	return relative
 }

@@ -18,10 +18,12 @@ type commandText struct {
 
 // show returns the text of a command. Each value that holds a secret is redacted before
 // the provider puts it in. The secrets are known once the whole manifest is loaded.
-func (c *command) show(text *commandText) string {
+func (c *command) show(text *commandText) string { return c.showWith(c.w.Commands.Redact, text) }
+
+func (c *command) showWith(redactor model.Redactor, text *commandText) string {
 	hidden, found := slices.Clone(text.placeholders), false
 	for i := range hidden {
-		value := c.w.Commands.Redact.Redact(hidden[i].Text)
+		value := redactor.Redact(hidden[i].Text)
 		found = found || value != hidden[i].Text
 		hidden[i].Text = value
 	}
