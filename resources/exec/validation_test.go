@@ -49,7 +49,7 @@ func TestValidationOfAnExec(t *testing.T) {
 
 		{"an assignment as the program", "command: A=1 make", `error: command: "A=1" is taken for the program`},
 		{"an expression without braces", "command: echo $var.x", `error: command: "$var.x" is not expanded`},
-		{"curly quotes", "provider: shell, command: git commit -m “a b”", "error: command: “ (U+201C) quotes nothing: it is part of a word"},
+		{"curly quotes", "provider: shell, command: git commit -m “a b”", "warning: command: “ (U+201C) quotes nothing: it is part of a word"},
 		{"an apostrophe", "command: echo it’s done", "warning: command: ’ (U+2019) quotes nothing: it is part of a word"},
 		{"a no-break space", "command: touch\u00a0a", "error: command: a no-break space (U+00A0) separates no words"},
 		{"a reboot", "creates: a, command: sudo reboot", "error: command: the reboot may end settle before the command ends: the next run would reboot again"},
