@@ -80,7 +80,7 @@ func TestOnlyContentThatSettleHasNotWrittenIsBackedUp(t *testing.T) {
 		{"not the previous release of a tree", "src/a=one d/a", tree, "src/a=two", tree, ""},
 		{"not an edited secret in a tree", "src/a=hunter2 d/a", tree, "src/a=two d/a=edit", tree, ""},
 		{"not a secret that was in the tree", "src/a=hunter2 d/a=hunter2 src/b", tree, "src/a=two", tree, ""},
-		{"not a sensitive tree", "src/a=one d/a", tree + ", sensitive: true", "src/a=two d/a=edit", tree, ""},
+		{"not a sensitive tree", "src/a=one", tree + ", sensitive: true", "src/a=two d/a=edit", tree, ""},
 		{"what replace: false has kept", "src/a=one src/b d/a=mine", tree + ", replace: false", "", tree, "mine"},
 		{"the foreign files of a directory", "src/a=one", tree, "d/b=mine", remove, "mine"},
 		{"not a directory with only copies", "src/a=one", tree, "", remove, ""},
