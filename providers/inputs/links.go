@@ -56,8 +56,9 @@ func (m *Memory) findLinked(ctx context.Context, q Query, s *scan) (Found, error
 func listLinkPatterns(q *Query, links []link, files []file) (patterns []string) {
 	w := walker{Query: *q, dirs: map[string][]fs.DirEntry{}, links: slices.Clone(links)}
 	isEntered := map[link]bool{}
-	for n := 0; n < len(w.links); n++ { // walkInput appends the nested symlinks
-		l := w.links[n]
+	for len(w.links) > 0 { // walkInput appends the nested symlinks
+		l := w.links[0]
+		w.links = w.links[1:]
 		name := absolute(q.Dir, l.path)
 		_, kind, _, _ := inspect(name) // a symlink that cannot be followed is no directory
 		if kind != isDirectory {

@@ -41,3 +41,4 @@ ln -s ../../archive/shop/cert1.pem /etc/letsencrypt/live/shop/cert.pem
 printf 'certificate /etc/letsencrypt/live/shop/cert.pem\nhints /var/lib/misc/hints\n' >/etc/relay/sites-available/shop
 echo 'name blog' >/etc/relay/sites-available/blog
 ln -s ../sites-available/shop ../sites-available/blog /etc/relay/sites-enabled
+systemctl try-restart ssh # settle reports a file that the running sshd has not read

@@ -37,6 +37,6 @@
 
 - name: a site that was made by hand
   files: *folder
-  by_hand: mkdir sites; printf 'port=80\ntoken=none-at-all\n' >sites/blog
+  by_hand: mkdir sites; printf 'port=80\ntoken=none-at-all\n' >sites/blog; chmod 600 sites/blog
   resources: "- site: [blog: {}]"
   verify: test ! -e reloaded-blog

@@ -73,7 +73,7 @@
   verify: test -z "$(git -C site/code status --porcelain)"
 
 - name: a sensitive file
-  setup: echo password=former >credentials
+  setup: echo password=former >credentials; chmod 600 credentials
   resources: |
     - file: [credentials: {path: credentials, content: "password=hunter2-of-the-file\n", sensitive: true}]
   secret: hunter2-of-the-file

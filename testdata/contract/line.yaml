@@ -28,7 +28,7 @@
   pruned: test ! -e conf
 
 - name: a sensitive line
-  setup: printf 'password=former\n' >credentials
+  setup: printf 'password=former\n' >credentials; chmod 600 credentials
   resources: |
     - line:
         - password: {path: credentials, line: password=hunter2-of-the-line, match: ^password=, sensitive: true}

@@ -194,7 +194,7 @@ func (s *survey) declareFile(ctx context.Context, found *finding) {
 		set(found, "ensure", "directory")
 	case f.content == nil:
 	case s.declareLines(ctx, found):
-		if f.hasUsualRights() || s.cover.present[f.path] != nil {
+		if f.hasUsualRights() && !found.exposesSecret() || s.cover.present[f.path] != nil {
 			return
 		}
 		found.drafts = append(found.drafts, model.Draft{Type: "file", Name: f.path})

@@ -15,6 +15,7 @@ import (
 	"github.com/settle-cm/settle/providers/posix"
 	"github.com/settle-cm/settle/resources/internal/credentials"
 	"github.com/settle-cm/settle/resources/internal/edit"
+	"github.com/settle-cm/settle/resources/internal/kit"
 	"github.com/settle-cm/settle/resources/internal/textedit"
 )
 
@@ -50,6 +51,14 @@ func (s *survey) declareLines(ctx context.Context, found *finding) bool {
 		s.declareLine(found, l)
 	}
 	return true
+}
+
+// exposesSecret reports whether a drafted line has a secret in a file that everyone can read. Such a line needs a `file`
+// resource with the mode.
+func (f *finding) exposesSecret() bool {
+	return !kit.IsPrivate(f.file.Mode) && slices.ContainsFunc(f.drafts, func(d model.Draft) bool {
+		return slices.ContainsFunc(d.Settings, func(setting model.Setting) bool { return setting.IsSecret })
+	})
 }
 
 var matchBlock = model.Pattern(`(?im)^[ \t]*Match\s`)

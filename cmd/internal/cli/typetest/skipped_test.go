@@ -31,7 +31,7 @@ func TestWhichFaultsFailASkippedCase(t *testing.T) {
 		{"a file that the setup may make", takes, Case{Resources: reads, Setup: "echo a >made"}, ""},
 		{"also if the type reads it", "resources: [file: [/a: {jinja: '${var.name}'}]]", Case{Resources: Resources{Text: "- role: ['@DIR@/made']"}, Setup: "touch made"}, ""},
 		{"a lookup", takes, Case{Resources: Resources{Text: `- role: [main: {text: '${jinja.lookup("file", "made")}'}]`}, Setup: "touch made"}, ""},
-		{"a pattern", takes, Case{Resources: Resources{Text: `- role: [main: {text: '${files("made/*")[0]}'}]`}, Setup: "mkdir made; touch made/a"}, ""},
+		{"a pattern", takes, Case{Resources: Resources{Text: `- role: ['${each.key}': {for_each: '${files("made/*")}', text: a}]`}, Setup: "mkdir made; touch made/a"}, ""},
 		{"a file of the case", takes, Case{Resources: reads, Files: map[string]string{"made": "a"}}, ""},
 		{"a file of the machine", "resources: [file: [/a: {jinja: /no/such.j2}]]", Case{}, ""},
 		{"a fact", "check: [{that: host.family == 'other', message: no}]\nresources: []", Case{}, ""},
