@@ -84,6 +84,8 @@ func (d *decoder) decodeCheck(frame eval.Frame, item outline.Item, r *resource, 
 		return
 	}
 	d.decide(frame, body, r, unread)
+	d.noteProgress(frame, item.Properties, body, r)
+	d.noteResult(frame, r)
 	spec := d.runType(frame, item.Type, body, r)
 	d.addSecrets(item.Type, body)
 	d.sink.EditSince(since, func(p *model.Problem) {

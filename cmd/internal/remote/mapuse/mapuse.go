@@ -1,12 +1,13 @@
-// Package mapuse finds the uses of a map variable in the text of manifests and templates, and reports how they may read
-// an entry. Package payload needs this where a load on the controller cannot evaluate an expression, for example behind
-// a declared fact. The search is by pattern, so it misses a variable whose name is computed. Start at Find.
+// Package mapuse finds the uses of a map variable in the passages that a load on the controller could not evaluate, for
+// example behind a declared fact, and reports how they may read an entry. Package payload calls it. The search is by
+// pattern, and rates an unknown pattern as Whole or Computed. Start at Find.
 package mapuse
 
 import (
 	"slices"
 	"strings"
 
+	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -16,27 +17,37 @@ type Reach int
 // The values of Reach.
 const (
 	None     Reach = iota // the use selects other entries, or reads only the keys
-	PassedOn              // the use gives the map another name, whose uses are listed separately
-	Whole                 // the use reads the map as a whole
-	Computed              // the use computes the key
-	Looped                // the use is in a loop over the map, or over a group that has the host
+	Whole                 // the use reads a map that contains the entry
+	Computed              // the use computes the key, or a condition selects among the items of a loop
+	Looped                // the use reads the entry in a loop over the map, or over a group that has the host
 	Named                 // the use spells the key
 )
 
-// Use is one occurrence of a variable.
+// Use is one occurrence of a variable, or of another name for it.
 type Use struct {
-	Text string // the variable and its selectors, as written
+	model.Pos
+	Text    string // the variable and its selectors, as written
+	IsJinja bool
+
+	// Probe is an expression that the load has evaluated, and whose result changes if the use reads an entry. It is zero
+	// if there is none.
+	Probe Probe
 
 	selectors  []selector
 	isKeysOnly bool
-	isPassedOn bool
+}
+
+// Probe identifies an element of outside.Passage.Values.
+type Probe struct {
+	Passage    model.Pos
+	Expression string
 }
 
 // selector is one step into a map. A selector with the reach None selects the host's own entry.
 type selector struct {
-	reach Reach
-	key   string // for Named
-	group string // for Looped: the group whose hosts are the keys; "" for all keys
+	reach  Reach
+	key    string   // for Named
+	groups []string // for Looped: the groups whose hosts are the keys; nil for all keys
 }
 
 // Key is a map key on the path to an entry.
@@ -52,21 +63,25 @@ func (u Use) Reach(path []Key) Reach {
 	reach := Named
 	for n, key := range path {
 		switch {
-		case n < len(u.selectors) && !u.selectors[n].mayMatch(key):
-			return None
 		case n >= len(u.selectors) && u.isKeysOnly:
 			return None
-		case n >= len(u.selectors) && u.isPassedOn:
-			return PassedOn
-		case !key.IsForeign:
-		case n < len(u.selectors):
+		case n >= len(u.selectors):
+			if key.IsForeign || reach == Looped {
+				return Whole
+			}
+		case !u.selectors[n].mayMatch(key):
+			return None
+		case key.IsForeign:
 			reach = min(reach, u.selectors[n].reach)
-		default:
-			return Whole
+		case reach == Looped && u.selectors[n].reach == Computed:
+			reach = Computed
 		}
 	}
 	return reach
 }
+
+// CountSelectors returns how many keys of an entry's path the use selects.
+func (u Use) CountSelectors() int { return len(u.selectors) }
 
 func (s selector) mayMatch(key Key) bool {
 	switch {
@@ -74,21 +89,21 @@ func (s selector) mayMatch(key Key) bool {
 		return !key.IsForeign
 	case s.reach == Named:
 		return s.key == key.Name
-	case s.group != "" && key.IsForeign:
-		return slices.Contains(key.Groups, s.group)
+	case s.groups != nil && key.IsForeign:
+		return slices.ContainsFunc(s.groups, func(group string) bool { return slices.Contains(key.Groups, group) })
 	}
 	return true
 }
 
-// Find returns the uses of a variable in texts, including those under another name: an alias or a loop's item.
-func Find(name string, texts []string) []Use {
-	s := search{texts: texts, isOpen: map[string]bool{}}
+// Find returns the uses of a variable in passages. In place of an alias or a loop, it returns the uses of the new name.
+func Find(name string, passages []outside.Passage) []Use {
+	s := search{passages: passages, isOpen: map[string]bool{}}
 	return s.findVariable(name)
 }
 
 type search struct {
-	texts  []string
-	isOpen map[string]bool // the variables whose aliases are being followed
+	passages []outside.Passage
+	isOpen   map[string]bool // the variables whose aliases are being followed
 }
 
 func (s search) findVariable(name string) (uses []Use) {
@@ -97,77 +112,137 @@ func (s search) findVariable(name string) (uses []Use) {
 	}
 	s.isOpen[name] = true
 	defer delete(s.isOpen, name)
-	for _, text := range s.texts {
-		for _, at := range locate(text, "var."+name, name) {
-			uses = append(uses, s.follow(at)...)
-		}
+	for n := range s.passages {
+		uses = append(uses, s.followAll(locate(&s.passages[n], "var."+name, name))...)
+		uses = append(uses, findComputedNames(&s.passages[n], name)...)
+	}
+	return uses
+}
+
+func (s search) followAll(places []place) (uses []Use) {
+	for _, at := range places {
+		uses = append(uses, s.follow(at)...)
 	}
 	return uses
 }
 
 var (
-	aliasBefore = model.Pattern(`(?:(\w+):\s*\{?\s*default|(\w+)):\s*["']?(?:\$\{|\{\{)\s*$`)
-	aliasAfter  = model.Pattern(`^\s*\}\}?["']?[ \t]*(?:[,}#\r\n]|$)`)
-	loopBefore  = model.Pattern(`\bfor\s+(?:\w+\s*,\s*)?(\w+)\s+in\s+$`)
-	valuesAfter = model.Pattern(`^\s*(?:\.(?:items|values)\(\)|\|\s*(?:dictsort|items)\b)`)
-	pairsAfter  = model.Pattern(`^\s*\|\s*dict2items\b`)
+	bareBefore  = model.Pattern(`^(?:\$\{|\{\{)\s*$`)
+	bareAfter   = model.Pattern(`^\s*\}\}?\s*$`)
+	setBefore   = model.Pattern(`\{%[-+]?\s*set\s+(\w+)\s*=\s*$`)
+	tagEnd      = model.Pattern(`^\s*[-+]?%\}`)
+	loopBefore  = model.Pattern(`\{%[-+]?\s*for\s+(?:(\w+)\s*,\s*)?(\w+)\s+in\s+$`)
+	valuesAfter = model.Pattern(`^\s*(?:\.(?:items|values)\(\)|\|\s*(dictsort|items|dict2items))(?:\s*\|\s*(?:sort|list))*\s*(?:[-+]?%\}|if\b)`)
 	keysBefore  = model.Pattern(`(?:\b(?:len|keys)\(\s*|\bin\s+|\{%-?\s*(?:el)?if\s+(?:not\s+)?)$`)
 	keysEnd     = model.Pattern(`^\s*(?:[-)}%"']|\|\s*sort\b|(?:and|or|if|else)\b|\?|$)|^[ \t]*\r?\n`)
 	keysAfter   = model.Pattern(`^\s*(?:\.keys\(\)|\|\s*(?:length|count|list|sort)\b|is\s+(?:not\s+)?(?:defined|mapping)\b)`)
 )
 
-// follow returns the use at a place. If the use is an alias or a loop, it adds the uses of the new name.
+// follow returns the use at a place. If the place gives the value another name, it returns the uses of that name instead.
 func (s search) follow(at place) []Use {
-	use := at.Use
-	every := slices.Concat(use.selectors, []selector{{reach: Looped}})
-	var inner []Use
-	switch alias, item := at.findAlias(), loopBefore().FindStringSubmatch(at.before); {
-	case alias == "for_each" || alias == "loop" || item != nil && pairsAfter().MatchString(at.after):
-		use.selectors, inner = every, s.findItems(at.text, alias)
-	case alias != "":
-		inner = s.findVariable(alias)
-	case item != nil && valuesAfter().MatchString(at.after):
-		use.selectors, inner = every, listUses(locate(at.text, "", item[1]))
-	default:
-		use.isKeysOnly = at.readsKeysOnly()
+	isBare := bareBefore().MatchString(at.before) && bareAfter().MatchString(at.after)
+	set, loop := setBefore().FindStringSubmatch(at.before), loopBefore().FindStringSubmatch(at.before)
+	values := valuesAfter().FindStringSubmatch(at.after)
+	switch alias, isWhole := findName(at.passage); {
+	case isBare && !at.passage.IsItem && lastKey(at.passage) == "for_each":
+		return s.followForEach(at)
+	case isBare && isWhole:
+		return at.prepend(s.findVariable(alias))
+	case isBare && alias != "": // the result is a part of a variable, so it does not show which entries are read
+		at.Probe = Probe{}
+	case set != nil && tagEnd().MatchString(at.after):
+		return at.prepend(s.followAll(s.locateLocal(at, set[1], len(at.passage.Text))))
+	case loop != nil && values != nil:
+		return s.followLoop(at, loop[2], values[1] == "dict2items")
 	}
-	use.isPassedOn = len(inner) > 0
-	uses := []Use{use}
-	for _, u := range inner {
-		u.selectors = slices.Concat(use.selectors, u.selectors)
-		uses = append(uses, u)
+	at.isKeysOnly = keysAfter().MatchString(at.after) || keysBefore().MatchString(at.before) && keysEnd().MatchString(at.after)
+	return []Use{at.Use}
+}
+
+// prepend makes the uses of a new name relative to the variable at the place.
+func (at place) prepend(uses []Use, more ...selector) []Use {
+	isComputed := func(s selector) bool { return s.reach == Computed }
+	for n := range uses {
+		u := &uses[n]
+		if slices.ContainsFunc(at.selectors, isComputed) && u.Probe == (Probe{}) {
+			u.Pos, u.Text, u.IsJinja = at.Pos, at.Text, at.IsJinja
+			if !slices.ContainsFunc(u.selectors, isComputed) {
+				u.Probe = at.Probe
+			}
+		}
+		u.selectors = slices.Concat(at.selectors, more, u.selectors)
 	}
 	return uses
 }
 
-// findItems returns the uses of the item if key is for_each. They are in the text of the loop, or in any template.
-func (s search) findItems(text, key string) []Use {
-	if key != "for_each" {
-		return nil
+// followForEach returns the uses of each.value in the declaration that has the `for_each`, and in templates and Jinja.
+func (s search) followForEach(at place) []Use {
+	if s.isOpen["each.value"] { // an inner loop over the item
+		at.Probe = Probe{}
+		return []Use{at.Use}
 	}
-	places := locate(text, "each.value", "")
-	for _, other := range s.texts {
-		places = append(places, locate(other, "", "each.value")...)
+	s.isOpen["each.value"] = true
+	defer delete(s.isOpen, "each.value")
+	own := at.passage.Keys[:len(at.passage.Keys)-1]
+	every, isForResource := selector{reach: Looped}, at.passage.State == outside.Pending
+	var places []place
+	var properties strings.Builder
+	for n := range s.passages {
+		p := &s.passages[n]
+		if p.Line == 0 || p.File != at.File || len(p.Keys) < len(own) || !slices.Equal(p.Keys[:len(own)], own) {
+			continue
+		}
+		if lastKey(p) == "when" && strings.Contains(p.Text, "each.") {
+			every.reach = Computed
+		}
+		places = append(places, locate(p, "each.value", "each.value")...)
+		properties.WriteString(p.Text + "\n")
 	}
-	return listUses(places)
+	for n := range s.passages {
+		if p := &s.passages[n]; p.Line == 0 && (!isForResource || mayRender(properties.String(), p.File)) {
+			places = append(places, locate(p, "each.value", "each.value")...)
+		}
+	}
+	return at.prepend(s.followAll(places), every)
 }
 
-func listUses(places []place) (uses []Use) {
-	for _, at := range places {
-		uses = append(uses, at.Use)
+// followLoop returns the uses of the item of a Jinja loop over a map's values. With isPair, the item has a key and a value.
+func (s search) followLoop(at place, item string, isPair bool) (uses []Use) {
+	for _, inner := range s.locateLocal(at, item, findLoopEnd(at.passage.Text, at.end)) {
+		if isPair && len(inner.selectors) > 0 {
+			if inner.selectors[0].key == "key" {
+				continue
+			}
+			inner.selectors = inner.selectors[1:]
+		}
+		every := selector{reach: Computed}
+		if inner.passage == at.passage {
+			every.reach = rateConditions(at.passage.Text, inner.start, item)
+		}
+		if isPair && inner.Text == item {
+			uses = append(uses, at.prepend([]Use{inner.Use}, selector{reach: Computed})...)
+		} else {
+			uses = append(uses, at.prepend(s.follow(inner), every)...)
+		}
 	}
 	return uses
 }
 
-// findAlias returns the YAML key whose whole value is the use, or "".
-func (at place) findAlias() string {
-	m := aliasBefore().FindStringSubmatch(at.before)
-	if m == nil || !aliasAfter().MatchString(at.after) {
-		return ""
-	}
-	return strings.Join(m[1:], "")
-}
+var includeTag = model.Pattern(`\{%[-+]?\s*(?:include|import|from)\b|['"]template['"]`)
 
-func (at place) readsKeysOnly() bool {
-	return keysAfter().MatchString(at.after) || keysBefore().MatchString(at.before) && keysEnd().MatchString(at.after)
+// locateLocal returns the occurrences of a Jinja variable between the place that defines it and the offset end, and in the
+// templates that this text may include.
+func (s search) locateLocal(at place, name string, end int) []place {
+	places := slices.DeleteFunc(locate(at.passage, "", name), func(p place) bool { return p.start < at.end || p.start >= end })
+	if scope := at.passage.Text[at.end:end]; includeTag().MatchString(scope) {
+		for n := range s.passages {
+			if p := &s.passages[n]; p.Line == 0 && p != at.passage && mayRender(scope, p.File) {
+				for _, other := range locate(p, "", name) {
+					other.before = "" // do not follow it, because templates may include each other
+					places = append(places, other)
+				}
+			}
+		}
+	}
+	return places
 }

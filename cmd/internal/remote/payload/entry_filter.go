@@ -1,6 +1,7 @@
 package payload
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"os"
@@ -14,16 +15,18 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/remote/mapuse"
 	"github.com/settle-cm/settle/cmd/internal/remote/site"
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
+	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/manifests/outside"
+	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/model"
 )
 
-// entryFilter decides which secret map entries of other hosts and groups one host gets. The host gets such an entry only
-// if an expression selects its key, or loops over the map. If the host may read another host's entry in any other way,
-// the filter refuses.
+// entryFilter decides which secret map entries of other hosts and groups one host gets. The host gets an entry if its load
+// has another result without the entry.
 //
-// It has two sources. A load without the entry shows whether the expressions that the controller can evaluate read it.
-// Package mapuse covers the other expressions, such as those behind a declared fact.
+// That test misses the passages that the controller cannot evaluate, such as those behind a declared fact. Package mapuse
+// searches their text. The host gets the entries that such a passage names or loops over. If a passage may read another
+// host's entry in any other way, the filter refuses.
 type entryFilter struct {
 	payload *Payload
 	host    *hosts.Host
@@ -34,8 +37,8 @@ type entryFilter struct {
 	isBlind   bool // the host may evaluate expressions that found has not
 	isPreview bool // only the refusal is needed
 
-	texts func() []string         // see listTexts
-	uses  map[string][]mapuse.Use // by variable
+	passages func() []outside.Passage // see listUnevaluated
+	uses     map[string][]mapuse.Use  // by variable
 }
 
 func (p *Payload) newEntryFilter(
@@ -43,7 +46,8 @@ func (p *Payload) newEntryFilter(
 ) *entryFilter {
 	return &entryFilter{
 		payload: p, host: h, machine: machine, found: found, keys: keys, isBlind: found.lacksData(),
-		texts: sync.OnceValue(func() []string { return p.listTexts(found, pack) }), uses: map[string][]mapuse.Use{},
+		passages: sync.OnceValue(func() []outside.Passage { return p.listUnevaluated(found, pack) }),
+		uses:     map[string][]mapuse.Use{},
 	}
 }
 
@@ -53,57 +57,47 @@ type entryRefusal struct {
 	variable string
 }
 
-// entrySet has the entries that the manifest uses alike, and whose paths differ only in their foreign keys. So a host may
-// read the public keys of all its peers, and still get none of their private keys.
+// entrySet has the entries that the manifest uses alike, and whose paths differ only in their foreign keys. A host mostly
+// reads all entries of a set or none, so one load often decides the whole set.
 type entrySet struct {
-	ids      []string // outside.JoinPath of each entry
-	example  []string // the path of the first entry, up to its first foreign key
-	reach    mapuse.Reach
-	use      string // the text of a use that has this reach
-	isUnseen bool   // a use that the load has not evaluated may read the entries without naming them
-	isOfHost bool   // the entries belong to other hosts, and not to groups
+	ids      []string       // outside.JoinPath of each entry
+	example  []string       // the path of the first entry
+	foreign  int            // the index of the first foreign key in example
+	probes   []mapuse.Probe // evaluated expressions that may pass the entries to an unevaluated passage
+	use      mapuse.Use     // the cause of isUnseen; zero for a file on the host
+	isUnseen bool           // a use that the load has not evaluated may read the entries without naming them
+	isOfHost bool           // the entries belong to other hosts, and not to groups
 }
 
 // choose returns the ids of the entries among paths that the host does not get. load predicts the host's loads without
 // the given entries.
 func (f *entryFilter) choose(paths [][]string, load func(withheld []string) []*inspection) ([]string, *entryRefusal) {
-	sets := f.listSets(paths)
-	if f.isPreview {
-		sets = slices.DeleteFunc(sets, func(s *entrySet) bool { return !s.mayBeRefused() })
-	}
+	sets := slices.DeleteFunc(f.listSets(paths), func(s *entrySet) bool {
+		// A key may equal a group's name by chance, so such entries are sent instead of refused.
+		return s.isUnseen && (!s.isOfHost || f.payload.IsLocal) || f.isPreview && !s.isUnseen
+	})
 	if len(sets) == 0 {
 		return nil, nil
 	}
 	t := trial{load: load, whole: load(nil)}
-	readsNone := t.isUnread(listIDs(sets), mapuse.None)
+	var all entrySet
 	for _, set := range sets {
-		if set.isUnseen && !set.isOfHost { // a key may equal a group's name by chance, so send these entries
-			continue
-		}
-		isUnread := readsNone || t.isUnread(set.ids, set.reach)
-		switch isOpen := t.isOpen(set, isUnread); {
-		case isOpen && f.payload.mayRefuseEntries():
-			return nil, f.refuse(set)
-		case isOpen && f.payload.IsLocal: // nothing is sent
-		case isOpen || isUnread:
+		all.ids, all.probes = append(all.ids, set.ids...), append(all.probes, set.probes...)
+	}
+	readsNone := t.isUnread(all.ids, all.probes)
+	for _, set := range sets {
+		before := len(t.withheld)
+		if readsNone {
 			t.withheld = append(t.withheld, set.ids...)
-		case !f.isPreview:
-			t.withholdUnread(set.ids, set.reach)
+		} else {
+			t.withholdUnread(set.ids, set.probes)
+		}
+		// An unseen use is harmless if the evaluated expressions read every entry anyway.
+		if set.isUnseen && len(t.withheld) > before && f.payload.mayRefuseEntries() {
+			return nil, f.refuse(set)
 		}
 	}
 	return t.withheld, nil
-}
-
-func listIDs(sets []*entrySet) (ids []string) {
-	for _, set := range sets {
-		ids = append(ids, set.ids...)
-	}
-	return ids
-}
-
-func (s *entrySet) mayBeRefused() bool {
-	isUnnamed := s.reach == mapuse.Whole || s.reach == mapuse.PassedOn
-	return s.isOfHost && (s.isUnseen || isUnnamed)
 }
 
 // trial compares loads that lack some entries with the load that has all.
@@ -113,61 +107,49 @@ type trial struct {
 	withheld []string
 }
 
-// isUnread reports whether the host loads the same manifest without the entries ids.
-func (t *trial) isUnread(ids []string, reach mapuse.Reach) bool {
-	isSame := haveSameResult
-	if reach == mapuse.PassedOn { // the manifest's hash covers the whole value that is passed on
-		isSame = haveSameProperties
-	}
-	return slices.EqualFunc(t.whole, t.load(slices.Concat(t.withheld, ids)), isSame)
-}
-
-// isOpen reports whether the host may read an entry of the set that no expression names. isUnread is the result of
-// t.isUnread for the whole set.
-func (t *trial) isOpen(set *entrySet, isUnread bool) bool {
-	switch {
-	case !set.mayBeRefused():
+// isUnread reports whether the host's loads, and the probes in them, have the same results without the entries ids.
+func (t *trial) isUnread(ids []string, probes []mapuse.Probe) bool {
+	loads := t.load(slices.Concat(t.withheld, ids))
+	if !slices.EqualFunc(t.whole, loads, haveSameResult) {
 		return false
-	case isUnread:
-		return set.isUnseen
-	case set.reach <= mapuse.Whole:
-		return true
 	}
-	// An unseen use is harmless if the evaluated expressions select every entry anyway.
-	return slices.ContainsFunc(set.ids, func(id string) bool { return t.isUnread([]string{id}, set.reach) })
+	if len(probes) > 0 && len(t.withheld) > 0 { // the withheld entries of other sets may have changed the probes
+		loads = t.load(ids)
+	}
+	return slices.EqualFunc(t.whole, loads, func(a, b *inspection) bool {
+		return !slices.ContainsFunc(probes, func(p mapuse.Probe) bool { return a.findResult(p) != b.findResult(p) })
+	})
 }
 
-// withholdUnread bisects a set of which the host reads at least one entry.
-func (t *trial) withholdUnread(ids []string, reach mapuse.Reach) {
-	if len(ids) == 1 || reach == mapuse.Looped {
-		return
-	}
-	for half := range slices.Chunk(ids, (len(ids)+1)/2) {
-		if t.isUnread(half, reach) {
-			t.withheld = append(t.withheld, half...)
-		} else {
-			t.withholdUnread(half, reach)
+// withholdUnread adds the entries among ids that the host does not read to t.withheld, by bisection.
+func (t *trial) withholdUnread(ids []string, probes []mapuse.Probe) {
+	if t.isUnread(ids, probes) {
+		t.withheld = append(t.withheld, ids...)
+	} else if len(ids) > 1 {
+		for half := range slices.Chunk(ids, (len(ids)+1)/2) {
+			t.withholdUnread(half, probes)
 		}
 	}
 }
 
-// haveSameResult reports whether two loads have the same manifest, or fail with the same errors.
-func haveSameResult(a, b *inspection) bool {
-	return slices.Equal(a.Problems, b.Problems) && (a.Manifest == nil || isSameManifest(a.Manifest, b.Manifest))
-}
-
-// haveSameProperties is like haveSameResult, but compares only the evaluated properties of the resources.
-func haveSameProperties(a, b *inspection) bool {
-	if !haveSameResources(a.Manifest, b.Manifest) {
-		return haveSameResult(a, b)
+// findResult returns the digest of a probe's results, or zero.
+func (f *inspection) findResult(probe mapuse.Probe) model.Digest {
+	for n := range f.Progress.Passages {
+		if p := &f.Progress.Passages[n]; p.Pos == probe.Passage {
+			return p.Values[probe.Expression]
+		}
 	}
-	return slices.EqualFunc(a.Manifest.Resources, b.Manifest.Resources, func(a, b model.Resource) bool {
-		return a.Digests.Evaluated == b.Digests.Evaluated
-	})
+	return model.Digest{}
 }
 
-// listSets groups the entries that have a foreign key. If the filter is blind, it omits the entries that a use names or
-// loops over, because no load can show that the host does not read them.
+// haveSameResult reports whether two loads have the same resources with the same properties, or fail with the same errors.
+func haveSameResult(a, b *inspection) bool {
+	return slices.Equal(a.Problems, b.Problems) && a.Progress.Digest == b.Progress.Digest &&
+		(a.Manifest == nil || haveSameResources(a.Manifest, b.Manifest))
+}
+
+// listSets groups the entries that have a foreign key. It omits the entries that an unevaluated passage names or loops
+// over, because no load can show that the host does not read them.
 func (f *entryFilter) listSets(paths [][]string) (sets []*entrySet) {
 	byPattern, isListed := map[string]*entrySet{}, map[string]bool{}
 	for _, path := range paths {
@@ -176,11 +158,11 @@ func (f *entryFilter) listSets(paths [][]string) (sets []*entrySet) {
 			continue
 		}
 		isListed[id] = true
-		set, pattern := f.describe(path)
-		if f.isBlind && set.reach >= mapuse.Looped {
+		set, pattern, keys := f.describe(path)
+		if f.isBlind && f.addUses(&set, keys) {
 			continue
 		}
-		key := fmt.Sprint(outside.JoinPath(pattern), set.reach, set.isUnseen, set.isOfHost)
+		key := fmt.Sprint(outside.JoinPath(pattern), set.probes, set.isUnseen, set.isOfHost)
 		if byPattern[key] == nil {
 			byPattern[key] = &set
 		}
@@ -192,10 +174,11 @@ func (f *entryFilter) listSets(paths [][]string) (sets []*entrySet) {
 	return sets
 }
 
-// describe returns the set for one entry without its ids, and the entry's path with "*" for each foreign key.
-func (f *entryFilter) describe(path []string) (set entrySet, pattern []string) {
-	keys, isBelowOwn := make([]mapuse.Key, len(path)-1), false
-	pattern = slices.Clone(path)
+// describe returns the set for one entry without its ids and uses, the entry's path with "*" for each foreign key, and its
+// keys.
+func (f *entryFilter) describe(path []string) (set entrySet, pattern []string, keys []mapuse.Key) {
+	isBelowOwn := false
+	set.example, pattern, keys = path, slices.Clone(path), make([]mapuse.Key, len(path)-1)
 	for n, name := range path[1:] {
 		keys[n] = mapuse.Key{Name: name, IsForeign: f.payload.inventory.IsForeign(f.host, name)}
 		named := f.payload.inventory.FindNamed(name)
@@ -206,103 +189,138 @@ func (f *entryFilter) describe(path []string) (set entrySet, pattern []string) {
 			isBelowOwn = isBelowOwn || named != nil
 			continue
 		}
-		if pattern[n+1] = "*"; set.example == nil {
-			set.example, set.isOfHost = path[:n+2], named != nil && !isBelowOwn
+		if pattern[n+1] = "*"; set.foreign == 0 {
+			set.foreign, set.isOfHost = n+1, named != nil && !isBelowOwn
 		}
 	}
-	f.addUses(&set, path[0], keys)
-	return set, pattern
+	return set, pattern, keys
 }
 
-// addUses sets the fields of set that depend on how the manifest uses the variable.
-func (f *entryFilter) addUses(set *entrySet, variable string, keys []mapuse.Key) {
+// addUses sets the fields of set that depend on the unevaluated passages. It reports whether one of these names the entry
+// or loops over it.
+func (f *entryFilter) addUses(set *entrySet, keys []mapuse.Key) (isSent bool) {
+	variable := set.example[0]
+	if _, isKnown := f.uses[variable]; !isKnown {
+		f.uses[variable] = mapuse.Find(variable, f.passages())
+	}
 	set.isUnseen = f.found.NeedsHost
-	for _, use := range f.findUses(variable) {
-		reach := use.Reach(keys)
-		isOpen := reach == mapuse.Whole || reach == mapuse.Computed
-		isUnseen := isOpen && f.isBlind && !f.found.hasEvaluated(use.Text)
-		if isUnseen || reach > set.reach && !set.isUnseen {
-			set.use = use.Text
+	for _, use := range f.uses[variable] {
+		switch reach := use.Reach(keys); {
+		case reach == mapuse.None:
+		case reach == mapuse.Named:
+			return true
+		case use.Probe != mapuse.Probe{}:
+			set.probes = append(set.probes, use.Probe)
+		case reach == mapuse.Looped:
+			return true
+		case set.use.Text == "":
+			set.use, set.isUnseen = use, true
 		}
-		set.reach, set.isUnseen = max(set.reach, reach), set.isUnseen || isUnseen
 	}
-}
-
-func (f *entryFilter) findUses(name string) []mapuse.Use {
-	uses, isKnown := f.uses[name]
-	if !isKnown {
-		uses = mapuse.Find(name, f.texts())
-		f.uses[name] = uses
-	}
-	return uses
+	return false
 }
 
 // refuse returns the problem for a set.
 func (f *entryFilter) refuse(set *entrySet) *entryRefusal {
-	last := len(set.example) - 1
-	variable, other := strings.Join(set.example[:last], "."), set.example[last]
-	reader := set.use
-	if reader == "" {
-		reader = "a file on the host"
+	path, use := set.example, set.use
+	if use.CountSelectors() > set.foreign { // the use selects a field
+		path = path[:min(len(path), use.CountSelectors()+1)]
 	}
-	return &entryRefusal{variable: set.example[0], Problem: model.Problem{
-		File: filepath.Base(f.payload.Path),
-		Message: fmt.Sprintf("%s may read the secret of %s in %s, which is not sent to %s, because no expression names that key",
-			reader, other, variable, f.host.Name),
-		Suggestion: fmt.Sprintf(`use only the host's own entry, var.%[1]s[inventory.name]; name each entry that it may get, `+
-			`as in var.%[1]s[%[2]q]; or move each entry into the variables of its host`, variable, other),
+	variable, own := "var."+spellPath(path[:set.foreign]), "[inventory.name]"
+	if use.IsJinja {
+		variable, own = spellPath(path[:set.foreign]), "[inventory_hostname]"
+	}
+	field := strings.TrimPrefix(spellPath(slices.Concat([]string{"x"}, path[set.foreign+1:])), "x")
+	named := fmt.Sprintf("%s[%q]%s", variable, path[set.foreign], field)
+	place := "a file under the host's vars_from in the inventory"
+	if f.payload.inventory.IsAnsible {
+		place = "host_vars/" + path[set.foreign] + ".yml.age"
+	}
+	return &entryRefusal{variable: path[0], Problem: model.Problem{
+		Pos: cmp.Or(use.Pos, model.Pos{File: filepath.Base(f.payload.Path)}),
+		Message: fmt.Sprintf("%s depends on what only %s knows, such as a declared fact, and may read %s; "+
+			"that secret of another host is not sent to %[2]s, because no expression names that key",
+			describeUse(use), f.host.Name, named),
+		Suggestion: fmt.Sprintf("read only the host's own entry, %s; name each value that the host may get, as in %s; "+
+			"or move each entry into the variables of its host, such as %s", variable+own+field, named, place),
 	}}
 }
 
-// hasEvaluated reports whether the load has evaluated a ${…} expression with the use as often as the files spell it.
-func (f *inspection) hasEvaluated(use string) bool {
-	if f.Manifest == nil || !strings.HasPrefix(use, "var.") {
-		return false
+func describeUse(use mapuse.Use) string {
+	if use.Text == "" {
+		return "a file on the host"
 	}
-	evaluated := map[model.ValueUse]bool{}
-	for n := range f.Manifest.Resources {
-		r := &f.Manifest.Resources[n]
-		if _, waits := r.Spec.(*model.Waiting); waits {
-			continue
-		}
-		for _, v := range r.Origin.Values {
-			if strings.Contains(v.Expression, use) {
-				evaluated[model.ValueUse{Expression: v.Expression, Pos: v.Pos}] = true
-			}
-		}
-	}
-	written := 0
-	for _, text := range slices.Concat(f.Texts, f.valueTexts) {
-		written += strings.Count(string(text), use)
-	}
-	return len(evaluated) >= max(written, 1)
+	return "the code around " + use.Text
 }
 
-// maxTemplate is the size of the largest unread file that listTexts searches.
+var identifier = model.Pattern(`^[A-Za-z_]\w*$`)
+
+// spellPath returns the expression for a variable's name and map keys.
+func spellPath(path []string) string {
+	var text strings.Builder
+	text.WriteString(path[0])
+	for _, key := range path[1:] {
+		if identifier().MatchString(key) {
+			text.WriteString("." + key)
+		} else {
+			fmt.Fprintf(&text, "[%q]", key)
+		}
+	}
+	return text.String()
+}
+
+// maxTemplate is the size of the largest unread file that listUnevaluated searches.
 const maxTemplate = 1 << 20
 
-// listTexts returns the texts in which the host may evaluate expressions. If the load lacked data, it adds the sent files
-// whose names these texts mention, because the host may render or include them.
-func (p *Payload) listTexts(found *inspection, pack *site.Pack) (texts []string) {
-	for _, text := range slices.Concat(found.Texts, found.valueTexts) {
-		texts = append(texts, string(text))
+// listUnevaluated returns the passages that the host may evaluate differently from the load.
+func (p *Payload) listUnevaluated(found *inspection, pack *site.Pack) []outside.Passage {
+	all, isLoaded := slices.Clone(found.Progress.Passages), map[string]bool{}
+	for n := range all {
+		isLoaded[filepath.Clean(all[n].File)] = true
+		if found.lacksFact && all[n].State == outside.Finished { // the load has used a wrong value for the fact
+			all[n].State = outside.Pending
+		}
+		if file, isOpened := found.opened[site.Digest([]byte(all[n].Text))]; isOpened && all[n].Line == 0 { // an encrypted template
+			all[n].Text = string(file.text)
+		}
 	}
-	for _, file := range found.opened {
-		texts = append(texts, string(file.text))
+	for _, include := range found.UndecidedIncludes {
+		if path, isLocal := site.Local(include.Text); isLocal {
+			all = append(all, p.readPassages(found, path)...)
+		}
 	}
-	left := slices.Clone(pack.Entries)
-	for n := 0; n < len(texts) && found.lacksData(); n++ {
-		text := []byte(texts[n])
-		for i, e := range left {
-			if e.Name == "" || !site.HasWord(text, filepath.Base(e.Name)) {
-				continue
-			}
-			left[i].Name = ""
-			path := filepath.Join(p.site.Dir, e.Name)
-			if info, err := os.Stat(path); err == nil && info.Mode().IsRegular() && info.Size() <= maxTemplate {
-				texts = append(texts, string(p.inspector.readValues(path)))
+	var files []string
+	for _, e := range pack.Entries {
+		if !isLoaded[e.Name] && !isLoaded[filepath.Join(filepath.Dir(p.Path), e.Name)] {
+			files = append(files, filepath.Join(p.site.Dir, e.Name))
+		}
+	}
+	return mapuse.Unevaluated(all, files, func(path string) []outside.Passage { return p.readPassages(found, path) })
+}
+
+// readPassages returns the pending passages of a file that the load may not have read.
+func (p *Payload) readPassages(found *inspection, path string) (passages []outside.Passage) {
+	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() || info.Size() > maxTemplate {
+		return nil
+	}
+	text := p.inspector.readValues(path)
+	if file, isOpened := found.opened[site.Digest(text)]; isOpened {
+		text = file.text
+	}
+	name, _ := filepath.Rel(p.site.Dir, path) // both are absolute
+	if extension := filepath.Ext(path); extension == ".yaml" || extension == ".yml" {
+		sink := entry.NewSink(name)
+		if file := parse.Parse(name, text, sink); file.Root != nil {
+			if file.Check(parse.Counts{}, sink); sink.Count() == 0 {
+				passages = outside.ListPassages(file)
 			}
 		}
 	}
-	return texts
+	if passages == nil {
+		passages = []outside.Passage{{File: name, Text: string(text)}}
+	}
+	for n := range passages {
+		passages[n].State = outside.Pending
+	}
+	return passages
 }

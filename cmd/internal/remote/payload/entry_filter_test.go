@@ -32,9 +32,13 @@ func TestWhichEntriesOfOtherHostsAHostGets(t *testing.T) {
 	const (
 		head   = "vars: {keys: {type: map}, peer: db1}\n"
 		late   = `/late: {jinja: late.j2, when: host.stage == "live"}`
-		role   = "vars: {all: {type: map}}\nresources: [file: [/role: {content: '${var.all[inventory.name].private}'}]]"
+		role   = "vars: {all: {type: map}, me: ''}\nresources: [file: [/role: {content: '${var.all[var.me].private}'}]]"
 		public = "pubdb1 pubweb2"
+		all    = "db1 pubdb1 pubweb2 web2"
+		now    = "/now: {jinja: late.j2}"
+		loop   = "{% for k in keys.values() %}{{ k.private }}{% endfor %}"
 	)
+	behindFact := func(text string) string { return "{% if host.stage == 'live' %}" + text + "{% endif %}" }
 	content := func(text string) string { return fmt.Sprintf("/out: {content: %q}", text) }
 	for _, c := range []struct {
 		name, resource, template string
@@ -51,18 +55,41 @@ func TestWhichEntriesOfOtherHostsAHostGets(t *testing.T) {
 			name: "a fact chooses among named entries", hasFact: true, want: "db1 web2",
 			resource: content(`${{"a": var.keys["db1"].private, "b": var.keys["web2"].private}[host.stage]}`),
 		},
-		{name: "the map as a whole", resource: content("${toJSON(var.keys)}"), want: refusesEntry},
-		{name: "the map as a whole behind a fact", resource: late, template: "{{ keys | to_json }}", hasFact: true, want: refusesEntry},
+		{name: "the map as a whole", resource: content("${toJSON(var.keys)}"), want: all},
+		{name: "the map as a whole on another host", resource: `/out: {content: "${toJSON(var.keys)}", when: inventory.name == "db1"}`},
+		{name: "a loop on another host", resource: now[:len(now)-1] + `, when: inventory.name == "db1"}`, template: loop, hasFact: true},
+		{
+			name: "a loop whose condition selects the host", hasFact: true,
+			resource: `"/${each.key}": {for_each: "${var.keys}", when: each.key == inventory.name, content: "${host.stage}${each.value.private}"}`,
+		},
+		{
+			name: "a second loop", want: public,
+			resource: `"/${each.key}": {for_each: "${var.keys}", content: "${var.keys[each.key].public}"}` + "\n      - " +
+				`"/x${each.value}": {for_each: [a, b], content: "${each.value}"}`,
+		},
+		{
+			name: "a template without a fact", resource: now, hasFact: true, want: public,
+			template: "{% for h in groups['all'] %}{% set p = keys[h] %}{{ p.public }}{% endfor %}{{ keys[inventory_hostname | lower] }}" +
+				"{{ keys.values() | map(attribute='public') | join }}",
+		},
+		{
+			name: "a loop over two groups behind a fact", resource: now, hasFact: true, want: public,
+			template: behindFact("{% for h in groups.web | union(groups.db) if keys[h].public is defined %}{{ keys[h].public }}{% endfor %}"),
+		},
+		{name: "a lookup behind a fact", resource: now, template: behindFact("{{ lookup('vars', 'keys').db1 | b64encode }}"), hasFact: true, want: "db1 pubdb1"},
+		{name: "a variable has the key beside a fact", resource: content("${host.stage}${var.keys[var.peer].public}"), hasFact: true, want: "pubdb1"},
+		{name: "a comment", resource: content("${host.stage}") + " # see var.keys.web2", hasFact: true},
+		{name: "the map as a whole behind a fact", resource: late, template: behindFact("{{ keys | to_json }}"), hasFact: true, want: refusesEntry},
 		{name: "a loop over the public keys", resource: `"/${each.key}": {for_each: "${var.keys}", content: "${each.value.public}"}`, want: public},
 		{
 			name: "such a loop behind a fact", resource: late, hasFact: true, want: public,
-			template: "{% for k in keys.values() %}{{ k.public }}{% endfor %}",
+			template: behindFact("{% for k in keys.values() %}{{ k.public }}{% endfor %}"),
 		},
 		{
 			name: "a loop over a group", resource: late, hasFact: true, want: "web2",
-			template: "{% for h in groups['web'] %}{{ keys[h].private }}{% endfor %}",
+			template: behindFact("{% for h in groups['web'] %}{{ keys[h].private }}{% endfor %}"),
 		},
-		{name: "a role gets the map and reads the own entry", resource: content("") + "\n  - keyed: [a: {all: '${var.keys}'}]", hasFact: true},
+		{name: "a role gets the map and reads the own entry", resource: content("") + "\n  - keyed: [a: {all: '${var.keys}', me: '${inventory.name}'}]", hasFact: true},
 	} {
 		for kind, project := range listKeyProjects() {
 			if kind == "inline" && c.name != "a named entry beside a fact" { // each value takes long to decrypt
@@ -97,7 +124,7 @@ func listSentEntries(t *testing.T, project files) string {
 		t.Fatal(refused)
 	}
 	if problems, refused := p.Check(t.Context()); refused != nil {
-		wantOne(t, problems, "which is not sent to web1, because no expression names that key")
+		wantOne(t, problems, "is not sent to web1, because no expression names that key")
 		return refusesEntry
 	}
 	v := prepareHost(t, p, 0)

@@ -1,0 +1,43 @@
+package decode
+
+import (
+	"gopkg.in/yaml.v3"
+
+	"github.com/settle-cm/settle/manifests/eval"
+	"github.com/settle-cm/settle/manifests/outside"
+	"github.com/settle-cm/settle/manifests/parse"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/value"
+)
+
+// noteProgress records for outside.Progress which properties of a resource are evaluated completely. properties may be nil.
+func (d *decoder) noteProgress(frame eval.Frame, properties *yaml.Node, body *model.Body, r *resource) {
+	if !d.env.TracksProgress() || properties == nil {
+		return
+	}
+	waits := len(r.deciding) > 0 || r.found.ListUnreadFacts() != nil
+	isUndecided := d.env.OffCause(r.off).IsUndecided
+	// If a foreign load lacks only built-in facts, a later load with those facts evaluates the rest.
+	lacksValue := (waits || !d.env.IsForeign()) && (isUndecided || r.off == "" && len(r.wrong) > 0)
+	for key, under := range parse.Pairs(properties) {
+		name := key.Value
+		isKnown := !isUndecided && !frame.File.IsJinja && body.Has(name) && !r.wrong[name] && name != "with" && name != "for_each"
+		if (!lacksValue || isKnown) && (name != "when" || len(r.deciding) == 0) {
+			d.env.NoteProperty(frame.File, under, outside.Finished)
+			continue
+		}
+		d.env.NoteProperty(frame.File, under, outside.Pending)
+		if under = parse.Target(under); (name == "jinja" || name == "template") && under.Kind == yaml.ScalarNode {
+			if path := d.nameAsFarAsKnown(frame.In(name), under).Text; !value.HasExpression(path) {
+				d.env.NotePendingTemplate(frame.In(name), path)
+			}
+		}
+	}
+}
+
+// noteResult adds a resource or a check to outside.Progress.Digest.
+func (d *decoder) noteResult(frame eval.Frame, r *resource) {
+	if d.env.TracksProgress() {
+		d.env.NoteResult(frame.ID, r.off != "", d.body.Values)
+	}
+}
