@@ -183,27 +183,32 @@ func (s search) followForEach(at place) []Use {
 	}
 	s.isOpen["each.value"] = true
 	defer delete(s.isOpen, "each.value")
-	own := at.passage.Keys[:len(at.passage.Keys)-1]
-	every, isForResource := selector{reach: Looped}, at.passage.State == outside.Pending
+	own, every := at.passage.Keys[:len(at.passage.Keys)-1], selector{reach: Looped}
 	var places []place
-	var properties strings.Builder
 	for n := range s.passages {
 		p := &s.passages[n]
-		if p.Line == 0 || p.File != at.File || len(p.Keys) < len(own) || !slices.Equal(p.Keys[:len(own)], own) {
-			continue
-		}
-		if lastKey(p) == "when" && strings.Contains(p.Text, "each.") {
+		isOwn := p.File == at.File && (isDefault(p) || len(p.Keys) >= len(own) && slices.Equal(p.Keys[:len(own)], own))
+		if isOwn && lastKey(p) == "when" && strings.Contains(p.Text, "each.") {
 			every.reach = Computed
 		}
-		places = append(places, locate(p, "each.value", "each.value")...)
-		properties.WriteString(p.Text + "\n")
-	}
-	for n := range s.passages {
-		if p := &s.passages[n]; p.Line == 0 && (!isForResource || mayRender(properties.String(), p.File)) {
+		if isOwn || p.IsJinja || p.Line == 0 && !s.isOfOtherResources(p, own) {
 			places = append(places, locate(p, "each.value", "each.value")...)
 		}
 	}
 	return at.prepend(s.followAll(places), every)
+}
+
+// isOfOtherResources reports whether a template is named, and only by resources other than the declaration at keys.
+func (s search) isOfOtherResources(template *outside.Passage, keys []string) (isNamed bool) {
+	for n := range s.passages {
+		if p := &s.passages[n]; p != template && mayRender(p.Text, template.File) {
+			if p.State != outside.Pending || p.Line == 0 || slices.Equal(p.Keys[:max(0, len(p.Keys)-1)], keys) {
+				return false
+			}
+			isNamed = true
+		}
+	}
+	return isNamed
 }
 
 // followLoop returns the uses of the item of a Jinja loop over a map's values. With isPair, the item has a key and a value.

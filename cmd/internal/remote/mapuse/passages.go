@@ -30,8 +30,8 @@ func Unevaluated(all []outside.Passage, files []string, read func(name string) [
 			list = append(list, byName[name]...)
 			delete(byName, name)
 		}
-		if name, _ := findName(&p); p.State == outside.Indirect && name == "" {
-			continue
+		if name, _ := findName(&p); p.State == outside.Indirect && name == "" && !isDefault(&p) {
+			continue // it names no template
 		}
 		files = slices.DeleteFunc(files, func(name string) bool {
 			isMentioned := mayRender(p.Text, name)
@@ -103,6 +103,9 @@ var (
 	conditionKeys = []string{"when", "for_each", "loop", "with_items", "with_dict"}
 	manifestKeys  = []string{"resources", "tasks", "handlers", "checks", "alerts", "facts", "include", "defaults", "access", "overrides"}
 )
+
+// isDefault reports whether a passage is a default for the properties of resources.
+func isDefault(p *outside.Passage) bool { return slices.Contains(p.Keys, "defaults") }
 
 func lastKey(p *outside.Passage) string {
 	if len(p.Keys) == 0 {

@@ -78,6 +78,14 @@ func TestWhichEntriesOfOtherHostsAHostGets(t *testing.T) {
 		},
 		{name: "a lookup behind a fact", resource: now, template: behindFact("{{ lookup('vars', 'keys').db1 | b64encode }}"), hasFact: true, want: "db1 pubdb1"},
 		{name: "a variable has the key beside a fact", resource: content("${host.stage}${var.keys[var.peer].public}"), hasFact: true, want: "pubdb1"},
+		{
+			name: "a template of a loop behind a fact", hasFact: true, want: public, template: behindFact("{{ each.value.public }}"),
+			resource: `"/${each.key}": {for_each: "${var.keys}", jinja: late.j2}`,
+		},
+		{
+			name: "a default template behind a fact", hasFact: true, want: "db1", template: behindFact("{{ keys.db1.private }}"),
+			resource: content("") + "\n  - file: [defaults: {jinja: late.j2}, /late: {mode: '0600'}]",
+		},
 		{name: "a comment", resource: content("${host.stage}") + " # see var.keys.web2", hasFact: true},
 		{name: "the map as a whole behind a fact", resource: late, template: behindFact("{{ keys | to_json }}"), hasFact: true, want: refusesEntry},
 		{name: "a loop over the public keys", resource: `"/${each.key}": {for_each: "${var.keys}", content: "${each.value.public}"}`, want: public},
