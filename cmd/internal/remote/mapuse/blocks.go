@@ -9,9 +9,10 @@ import (
 
 // block is a Jinja `for` or `if` that encloses a use.
 type block struct {
-	targets    []string // the variables of a `for`
-	over       string   // the expression that a `for` iterates over
-	conditions []condition
+	targets     []string // the variables of a `for`
+	over        string   // the expression that a `for` iterates over
+	start, body int      // for a `for`: the offsets of its tag and of its body
+	conditions  []condition
 }
 
 // condition is an expression that has to have the value want for the use to be evaluated.
@@ -37,7 +38,9 @@ func listBlocks(text string, offset int) (open []block) {
 		}
 		switch tag, rest := text[m[2]:m[3]], text[m[4]:m[5]]; {
 		case tag == "for":
-			open = append(open, parseLoop(rest))
+			loop := parseLoop(rest)
+			loop.start, loop.body = m[0], m[1]
+			open = append(open, loop)
 		case tag == "if":
 			open = append(open, block{conditions: []condition{{rest, true}}})
 		case len(open) == 0:
@@ -66,7 +69,7 @@ func parseLoop(head string) (b block) {
 	return b
 }
 
-// findLoopEnd returns the offset of the `endfor` for the loop whose tag has the offset from.
+// findLoopEnd returns the offset of the `endfor` for the innermost loop around the offset from, or the text's length.
 func findLoopEnd(text string, from int) int {
 	depth := 1
 	for _, m := range blockTag().FindAllStringSubmatchIndex(text[from:], -1) {
@@ -99,14 +102,17 @@ var (
 
 // rateConditions returns the reach of a use at an offset, inside the loop that defines the variable name. The result is
 // None if the conditions around the use select the host's own item, and Computed if they may skip some hosts or items.
-func rateConditions(text string, offset int, name string) Reach {
+// alias is another name for the item, or "".
+func rateConditions(text string, offset int, name, alias string) Reach {
 	blocks := listBlocks(text, offset)
 	loop, reach := findLoop(blocks, name), Looped
 	if loop == nil || inlineIf().MatchString(text[strings.LastIndexByte(text[:offset], '{')+1:]) {
 		return Computed
 	}
 	isKey := func(text string) bool { return text == loop.targets[0] || text == loop.targets[0]+".key" }
-	selects := func(w string) bool { return slices.Contains(loop.targets, w) || slices.Contains(hostWords, w) }
+	selects := func(w string) bool {
+		return w == alias || slices.Contains(loop.targets, w) || slices.Contains(hostWords, w)
+	}
 	for _, b := range blocks {
 		for _, c := range b.conditions {
 			m := comparison().FindStringSubmatch(c.text)
@@ -145,6 +151,6 @@ func parseLoopIndex(text string, offset int, index, indexed string) selector {
 	case rest != "" || s.groups == nil:
 		return selector{reach: Computed}
 	}
-	s.reach = rateConditions(text, offset, index)
+	s.reach, s.loop = rateConditions(text, offset, index, ""), index
 	return s
 }

@@ -33,6 +33,8 @@ type Use struct {
 	// if there is none.
 	Probe Probe
 
+	passage    *outside.Passage
+	start      int // the offset of the use in the passage
 	selectors  []selector
 	isKeysOnly bool
 }
@@ -47,6 +49,7 @@ type Probe struct {
 type selector struct {
 	reach  Reach
 	key    string   // for Named
+	loop   string   // for Looped in Jinja: a variable of the loop
 	groups []string // for Looped: the groups whose hosts are the keys; nil for all keys
 }
 
@@ -151,7 +154,8 @@ func (s search) follow(at place) []Use {
 	case isBare && alias != "": // the result is a part of a variable, so it does not show which entries are read
 		at.Probe = Probe{}
 	case set != nil && tagEnd().MatchString(at.after):
-		return at.prepend(s.followAll(s.locateLocal(at, set[1], len(at.passage.Text))))
+		at.alias = set[1]
+		return at.prepend(s.followAll(s.locateLocal(at, at.alias)))
 	case loop != nil && values != nil:
 		return s.followLoop(at, loop[2], values[1] == "dict2items")
 	}
@@ -170,7 +174,13 @@ func (at place) prepend(uses []Use, more ...selector) []Use {
 				u.Probe = at.Probe
 			}
 		}
-		u.selectors = slices.Concat(at.selectors, more, u.selectors)
+		outer := slices.Concat(at.selectors, more)
+		for i, s := range outer {
+			if s.reach == Looped && s.loop != "" && u.passage == at.passage { // the new name may be under more conditions
+				outer[i].reach = rateConditions(u.passage.Text, u.start, s.loop, at.alias)
+			}
+		}
+		u.selectors = append(outer, u.selectors...)
 	}
 	return uses
 }
@@ -213,7 +223,7 @@ func (s search) isOfOtherResources(template *outside.Passage, keys []string) (is
 
 // followLoop returns the uses of the item of a Jinja loop over a map's values. With isPair, the item has a key and a value.
 func (s search) followLoop(at place, item string, isPair bool) (uses []Use) {
-	for _, inner := range s.locateLocal(at, item, findLoopEnd(at.passage.Text, at.end)) {
+	for _, inner := range s.locateLocal(at, item) {
 		if isPair && len(inner.selectors) > 0 {
 			if inner.selectors[0].key == "key" {
 				continue
@@ -222,7 +232,7 @@ func (s search) followLoop(at place, item string, isPair bool) (uses []Use) {
 		}
 		every := selector{reach: Computed}
 		if inner.passage == at.passage {
-			every.reach = rateConditions(at.passage.Text, inner.start, item)
+			every = selector{reach: Looped, loop: item}
 		}
 		if isPair && inner.Text == item {
 			uses = append(uses, at.prepend([]Use{inner.Use}, selector{reach: Computed})...)
@@ -235,10 +245,15 @@ func (s search) followLoop(at place, item string, isPair bool) (uses []Use) {
 
 var includeTag = model.Pattern(`\{%[-+]?\s*(?:include|import|from)\b|['"]template['"]`)
 
-// locateLocal returns the occurrences of a Jinja variable between the place that defines it and the offset end, and in the
-// templates that this text may include.
-func (s search) locateLocal(at place, name string, end int) []place {
-	places := slices.DeleteFunc(locate(at.passage, "", name), func(p place) bool { return p.start < at.end || p.start >= end })
+// locateLocal returns the occurrences of a Jinja variable between the place that defines it and the end of the
+// enclosing loop, and in the templates that this text may include.
+func (s search) locateLocal(at place, name string) []place {
+	end := findLoopEnd(at.passage.Text, at.end)
+	places := slices.DeleteFunc(locate(at.passage, "", name), func(p place) bool {
+		loop := findLoop(listBlocks(at.passage.Text, p.start), name)
+		isShadowed := loop != nil && loop.start > at.end && loop.body <= p.start
+		return p.start < at.end || p.start >= end || isShadowed
+	})
 	if scope := at.passage.Text[at.end:end]; includeTag().MatchString(scope) {
 		for n := range s.passages {
 			if p := &s.passages[n]; p.Line == 0 && p != at.passage && mayRender(scope, p.File) {

@@ -11,8 +11,8 @@ import (
 // place is a use with its surroundings.
 type place struct {
 	Use
-	passage       *outside.Passage
-	start, end    int // offsets of the use in the passage
+	end           int    // the offset of the use's end in the passage
+	alias         string // the variable that a Jinja `set` assigns the value to, or ""
 	before, after string
 }
 
