@@ -28,7 +28,6 @@ func TestVariableUnderSecrets(t *testing.T) {
 	const listed, required = "secrets: [token]\n", "vars: {token: {required: true}}\n"
 	for name, c := range map[string]struct {
 		head, other, environ, flag, file string
-		isDeclared                       bool // the value would be hidden without the rule for variables, so there is no note
 	}{
 		"a plain default":    {head: listed + "vars: {token: hunter22}"},
 		"a declared default": {head: listed + "vars: {token: {default: hunter22}}"},
@@ -56,9 +55,9 @@ func TestVariableUnderSecrets(t *testing.T) {
 		"a fallback":                   {head: listed + "vars: {token: '${env.token:-hunter22}'}"},
 		"a flag over the environment":  {head: listed + "vars: {token: '${env.token}'}", flag: "hunter22"},
 
-		"secret: true":    {head: listed + "vars: {token: {default: hunter22, secret: true}}", isDeclared: true},
-		"the environment": {head: listed + "vars: {token: '${env.token}'}", environ: "token=hunter22", isDeclared: true},
-		"or nothing":      {head: listed + "vars: {token: '${env.token:-}'}", environ: "token=hunter22", isDeclared: true},
+		"secret: true":    {head: listed + "vars: {token: {default: hunter22, secret: true}}"},
+		"the environment": {head: listed + "vars: {token: '${env.token}'}", environ: "token=hunter22"},
+		"or nothing":      {head: listed + "vars: {token: '${env.token:-}'}", environ: "token=hunter22"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -77,8 +76,7 @@ func TestVariableUnderSecrets(t *testing.T) {
 			if !slices.Contains(m.SecretValues, "hunter22") {
 				t.Errorf("the secrets are %q", m.SecretValues)
 			}
-			hasNote := len(warnings) == 1 && warnings[0].Note && strings.Contains(warnings[0].Suggestion, "secret: true")
-			if c.isDeclared && len(warnings) > 0 || !c.isDeclared && !hasNote {
+			if len(warnings) > 0 {
 				t.Errorf("the warnings are %v", warnings)
 			}
 		})
