@@ -68,6 +68,7 @@ func listNewPorts(former, present []netip.AddrPort) (ports []uint16) {
 // watchSSHD wraps t so that resources that configure sshd report settings that have no effect. It also records sshd's
 // listen addresses before any such resource runs.
 func watchSSHD(t model.Type, server service.SSHD, adviser sshdAdviser) model.Type {
+	t.Usage.FindUnread = findUnreadRemoval
 	decode := t.Decode
 	t.Decode = func(b *model.Body) model.Spec {
 		spec := decode(b)

@@ -3,6 +3,7 @@ package walk
 import (
 	"context"
 	"slices"
+	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/run/prune"
 	"github.com/settle-cm/settle/model"
@@ -66,10 +67,13 @@ func (h *handover) announce(ctx context.Context, t *engine.Node, o *model.Result
 	}
 	h.walk.pruning.crossNode.Lock()
 	defer h.walk.pruning.crossNode.Unlock()
-	const why = " first, which has left the manifest and may hold a port, and starts it again if this fails"
 	for _, r := range h.walk.pruning.removals {
 		if h.predictStops(ctx, t.Ask, r) != nil {
-			o.Note("stops " + r.orphan.String() + why)
+			why := "has left the manifest"
+			if !strings.HasSuffix(r.orphan.Name, ".timer") {
+				why += " and may hold a port"
+			}
+			o.Note("stops " + r.orphan.String() + " first, which " + why + ", and starts it again if this fails")
 		}
 	}
 }
