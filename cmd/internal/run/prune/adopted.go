@@ -12,10 +12,12 @@ func isAdopted(c *model.Creation) bool {
 
 // reviewAdopted handles the record of a pre-existing object that no resource owns. It becomes an orphan if its resource
 // seems to manage a different object now, such as a narrowed firewall rule. If the resource was simply deleted, the record
-// is dropped.
+// is dropped, except with AutoPrune: the user expects such an object to go, so it has to be reported.
 func (p *Records) reviewAdopted(c *model.Creation) *model.Creation {
 	mover := p.declared()[c.ID]
 	switch {
+	case mover == nil && c.AutoPrune:
+		return p.markOrphaned(c, &Leftover{})
 	case mover == nil && p.unrecorded()[c.Kind]: // the resource may have been renamed
 		return p.markOrphaned(c, &Leftover{})
 	case mover == nil || mover.Prune.Keep:

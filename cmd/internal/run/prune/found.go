@@ -36,6 +36,36 @@ func (p *Records) ListUndeclaredPreexisting() (list []*Leftover) {
 	return list
 }
 
+// recordFoundPieces gives an ownership record to each pre-existing line or block that is no longer declared. Such text stays,
+// although settle removes its own lines and blocks without `prune`. With a record it is reported in any run, and `settle
+// forget` ends the report.
+func (p *Records) recordFoundPieces() {
+	for _, found := range p.Options.Found {
+		if !p.isUndeclaredPiece(found) {
+			continue
+		}
+		if slices.ContainsFunc(p.Creations, func(c *model.Creation) bool { return c.Key() == found.Key() }) {
+			continue
+		}
+		c := *found
+		c.AutoPrune = true
+		if next := p.review(&c); !isDrop(next) {
+			p.Creations = append(p.Creations, next)
+			p.Changed = append(p.Changed, next)
+		}
+	}
+}
+
+// isUndeclaredPiece reports whether recordFoundPieces replaces the history entry c by a record. Access has a record already,
+// unless `settle forget` has dropped it.
+func (p *Records) isUndeclaredPiece(c *model.Creation) bool {
+	if !model.IsPiece(c.Part) || p.Options.Veto.IsSet() || p.isDeclared(c) {
+		return false
+	}
+	typ := p.findType(c.ID)
+	return typ != nil && typ.Usage.AutoPrune && !p.findAccess(c).IsSet() && p.findOtherCheckout(c) == ""
+}
+
 // DeferPreexistingNotes defers reporting the objects of ListUndeclaredPreexisting to a later run.
 func (p *Records) DeferPreexistingNotes() { p.isFoundPutOff = true }
 
@@ -144,7 +174,7 @@ func (p *Records) encodeFound(results []model.Result) (text []byte) {
 		}
 	}
 	for _, c := range p.Options.Found {
-		isSettled := isTraced[c.Key()] || p.isPrunableByAnyPath(c.Key())
+		isSettled := isTraced[c.Key()] || p.isPrunableByAnyPath(c.Key()) || p.isUndeclaredPiece(c)
 		if !isSettled && (!p.reportsPreexisting() || p.isDeclared(c)) {
 			add(*c)
 		}

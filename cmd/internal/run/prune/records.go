@@ -107,6 +107,7 @@ func Review(opts Options) *Records {
 	for _, c := range opts.Creations {
 		p.replace(c, p.review(c))
 	}
+	p.recordFoundPieces()
 	kept := p.listMissingKept()
 	p.Creations = append(p.Creations, kept...)
 	p.Changed = append(p.Changed, kept...)
