@@ -19,10 +19,13 @@ printf 'HostName 127.0.0.1\nIdentityFile /root/effect\nKexAlgorithms curve25519-
 	t.Run("firewall", h.testKeptRule) // before any login is known
 	t.Run("narrowing", h.testUndoOfNarrowedRule)
 	t.Run("older", h.testOlderAccounts)
+	t.Run("older keys", h.testOlderKeys)
+	t.Run("older admin", h.testOlderAdmin)
 	t.Run("own", h.testOwn)
 	t.Run("held package", h.testHeldPackage)
 	t.Run("needs", h.testNeedsOfUnits)
 	t.Run("login", h.testClosedLogin)
+	t.Run("unread removal", h.testUnreadRemoval)
 	t.Run("unread", h.testUnread)
 	t.Run("sshd", h.testSettings)
 	t.Run("socket", h.testSocket)
