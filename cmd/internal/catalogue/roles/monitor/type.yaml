@@ -148,7 +148,7 @@ resources:
 
             [Timer]
             # After a boot, the services have five minutes to start.
-            # OnActiveSec would begin anew at each daemon-reload.
+            # OnActiveSec would restart its count at each daemon-reload.
             OnBootSec=5min
             OnUnitActiveSec=5min
             AccuracySec=5s

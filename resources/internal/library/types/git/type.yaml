@@ -3,7 +3,7 @@ description: |
 
   The plan shows both commits. Files that git does not track stay, unless force lets a commit overwrite them. A tag that the remote
   moves is not noticed while it is checked out. If the commit is right, local changes are kept, and the resource is unmet.
-  A changed mode is no local change.
+  A change of a file's mode does not count as a local change.
 example: |
   - /srv/shop: {url: "https://git.example.org/shop.git", ref: v1.4.0, user: shop}
 vars:
