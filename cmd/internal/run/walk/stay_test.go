@@ -31,9 +31,9 @@ func TestARemovalActs(t *testing.T) {
 		departed: []departed{{id: "file#old", fails: true}},
 		says:     []string{"left /srv/old: this run could not remove it", "record /srv/old"},
 	}, {
-		name:     "a removal that was undone is held",
-		departed: []departed{oldFile}, supervisor: answers{undone: "file#old"},
-		says: []string{"left /srv/old: its removal is held after an undo", "record /srv/old"},
+		name:     "a removal waits for another removal that is held",
+		departed: []departed{{id: "file#lib"}, {id: "file#old", after: "file#lib"}}, supervisor: answers{undone: "file#old"},
+		says: []string{"left /srv/lib: its removal waits for file#old"},
 	}, {
 		name:     "a plan lists removals last, so it names the resource before which one goes",
 		declared: []declared{{id: "service#web"}}, departed: []departed{{id: "file#old", subscriber: "service#web"}},
