@@ -97,16 +97,18 @@ var (
 	comparison = model.Pattern(`^\s*(\S+?)\s*([=!])=\s*(\S+)\s*$`)
 	isDefined  = model.Pattern(`^\s*\S+\s+is\s+defined\s*$`)
 	inlineIf   = model.Pattern(`^[^}]*\sif\s[^}]*\}\}`)
+	readsFact  = model.Pattern(`\bhost\.\w`)
 	hostWords  = []string{"inventory_hostname", "inventory_hostname_short", "group_names", "loop"}
 )
 
 // rateConditions returns the reach of a use at an offset, inside the loop that defines the variable name. The result is
-// None if the conditions around the use select the host's own item, and Computed if they may skip some hosts or items.
+// None if the conditions around the use select the host's own item, and Computed if they may skip some hosts or items,
+// as any condition may that does not test only a fact.
 // alias is another name for the item, or "".
 func rateConditions(text string, offset int, name, alias string) Reach {
 	blocks := listBlocks(text, offset)
 	loop, reach := findLoop(blocks, name), Looped
-	if loop == nil || inlineIf().MatchString(text[strings.LastIndexByte(text[:offset], '{')+1:]) {
+	if loop == nil || hasInlineIf(text, offset) {
 		return Computed
 	}
 	isKey := func(text string) bool { return text == loop.targets[0] || text == loop.targets[0]+".key" }
@@ -119,12 +121,25 @@ func rateConditions(text string, offset int, name, alias string) Reach {
 			switch isOwn := m != nil && (isKey(m[1]) && ownKey().MatchString(m[3]) || isKey(m[3]) && ownKey().MatchString(m[1])); {
 			case isOwn && c.want == (m[2] == "="):
 				return None
-			case !isOwn && !isDefined().MatchString(c.text) && slices.ContainsFunc(word().FindAllString(c.text, -1), selects):
+			case isOwn, isDefined().MatchString(c.text):
+			case !readsFact().MatchString(c.text), slices.ContainsFunc(word().FindAllString(c.text, -1), selects):
 				reach = Computed
 			}
 		}
 	}
 	return reach
+}
+
+func hasInlineIf(text string, offset int) bool {
+	return inlineIf().MatchString(text[strings.LastIndexByte(text[:offset], '{')+1:])
+}
+
+// maySkipItems reports whether a condition in a template may skip the use at an offset for some items of a `for_each`.
+func maySkipItems(text string, offset int) bool {
+	isOnlyOnFact := func(c condition) bool { return readsFact().MatchString(c.text) && !strings.Contains(c.text, "each.") }
+	return hasInlineIf(text, offset) || slices.ContainsFunc(listBlocks(text, offset), func(b block) bool {
+		return len(slices.DeleteFunc(b.conditions, isOnlyOnFact)) > 0
+	})
 }
 
 var (

@@ -205,7 +205,13 @@ func (s search) followForEach(at place) []Use {
 			places = append(places, locate(p, "each.value", "each.value")...)
 		}
 	}
-	return at.prepend(s.followAll(places), every)
+	uses := at.prepend(s.followAll(places), every)
+	for _, u := range uses {
+		if u.passage.IsJinja && maySkipItems(u.passage.Text, u.start) {
+			u.selectors[len(at.selectors)].reach = Computed
+		}
+	}
+	return uses
 }
 
 // isOfOtherResources reports whether a template is named, and only by resources other than the declaration at keys.

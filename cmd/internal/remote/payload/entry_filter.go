@@ -231,6 +231,9 @@ func (f *entryFilter) refuse(set *entrySet) *entryRefusal {
 		variable, own = spellPath(path[:set.foreign]), "[inventory_hostname]"
 	}
 	field := strings.TrimPrefix(spellPath(slices.Concat([]string{"x"}, path[set.foreign+1:])), "x")
+	if field != "" && use.CountSelectors() <= set.foreign { // the example may be a private key, so do not suggest it
+		field = ".FIELD"
+	}
 	named := fmt.Sprintf("%s[%q]%s", variable, path[set.foreign], field)
 	place := "a file under the host's vars_from in the inventory"
 	if f.payload.inventory.IsAnsible {
