@@ -207,7 +207,7 @@ func (s search) followForEach(at place) []Use {
 	}
 	uses := at.prepend(s.followAll(places), every)
 	for _, u := range uses {
-		if u.passage.IsJinja && maySkipItems(u.passage.Text, u.start) {
+		if p := u.passage; p != nil && (p.IsJinja || p.Line == 0) && maySkipItems(p.Text, u.start) { // a template has no line
 			u.selectors[len(at.selectors)].reach = Computed
 		}
 	}
