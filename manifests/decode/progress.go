@@ -15,22 +15,32 @@ func (d *decoder) noteProgress(frame eval.Frame, properties *yaml.Node, body *mo
 	if !d.env.TracksProgress() || properties == nil {
 		return
 	}
-	waits := len(r.deciding) > 0 || r.found.ListUnreadFacts() != nil
 	isUndecided := d.env.OffCause(r.off).IsUndecided
-	// If a foreign load lacks only built-in facts, a later load with those facts evaluates the rest.
-	lacksValue := (waits || !d.env.IsForeign()) && (isUndecided || r.off == "" && len(r.wrong) > 0)
+	lacksValue := d.lacksValue(r, isUndecided)
 	for key, under := range parse.Pairs(properties) {
 		name := key.Value
 		isKnown := !isUndecided && !frame.File.IsJinja && body.Has(name) && !r.wrong[name] && name != "with" && name != "for_each"
 		if (!lacksValue || isKnown) && (name != "when" || len(r.deciding) == 0) {
 			d.env.NoteProperty(frame.File, under, outside.Finished)
-			continue
+		} else {
+			d.notePending(frame, name, under)
 		}
-		d.env.NoteProperty(frame.File, under, outside.Pending)
-		if under = parse.Target(under); (name == "jinja" || name == "template") && under.Kind == yaml.ScalarNode {
-			if path := d.nameAsFarAsKnown(frame.In(name), under).Text; !value.HasExpression(path) {
-				d.env.NotePendingTemplate(frame.In(name), path)
-			}
+	}
+}
+
+// lacksValue reports whether a resource is incomplete. If a foreign load lacks only built-in facts, a later load with those
+// facts evaluates the rest.
+func (d *decoder) lacksValue(r *resource, isUndecided bool) bool {
+	waits := len(r.deciding) > 0 || r.found.ListUnreadFacts() != nil
+	return (waits || !d.env.IsForeign()) && (isUndecided || r.off == "" && len(r.wrong) > 0)
+}
+
+// notePending records a property that is not evaluated, and the template that it names.
+func (d *decoder) notePending(frame eval.Frame, name string, under *yaml.Node) {
+	d.env.NoteProperty(frame.File, under, outside.Pending)
+	if under = parse.Target(under); (name == "jinja" || name == "template") && under.Kind == yaml.ScalarNode {
+		if path := d.nameAsFarAsKnown(frame.In(name), under).Text; !value.HasExpression(path) {
+			d.env.NotePendingTemplate(frame.In(name), path)
 		}
 	}
 }

@@ -103,23 +103,20 @@ var (
 
 // rateConditions returns the reach of a use at an offset, inside the loop that defines the variable name. The result is
 // None if the conditions around the use select the host's own item, and Computed if they may skip some hosts or items,
-// as any condition may that does not test only a fact.
-// alias is another name for the item, or "".
+// as any condition may that does not test only a fact. alias is another name for the item, or "".
 func rateConditions(text string, offset int, name, alias string) Reach {
 	blocks := listBlocks(text, offset)
 	loop, reach := findLoop(blocks, name), Looped
 	if loop == nil || hasInlineIf(text, offset) {
 		return Computed
 	}
-	isKey := func(text string) bool { return text == loop.targets[0] || text == loop.targets[0]+".key" }
 	selects := func(w string) bool {
 		return w == alias || slices.Contains(loop.targets, w) || slices.Contains(hostWords, w)
 	}
 	for _, b := range blocks {
 		for _, c := range b.conditions {
-			m := comparison().FindStringSubmatch(c.text)
-			switch isOwn := m != nil && (isKey(m[1]) && ownKey().MatchString(m[3]) || isKey(m[3]) && ownKey().MatchString(m[1])); {
-			case isOwn && c.want == (m[2] == "="):
+			switch isOwn, isEqual := loop.comparesWithOwnKey(c.text); {
+			case isOwn && c.want == isEqual:
 				return None
 			case isOwn, isDefined().MatchString(c.text):
 			case !readsFact().MatchString(c.text), slices.ContainsFunc(word().FindAllString(c.text, -1), selects):
@@ -128,6 +125,16 @@ func rateConditions(text string, offset int, name, alias string) Reach {
 		}
 	}
 	return reach
+}
+
+// comparesWithOwnKey reports whether a condition compares the key of a loop with the host's name, and whether it does so by ==.
+func (b *block) comparesWithOwnKey(text string) (isOwn, isEqual bool) {
+	m := comparison().FindStringSubmatch(text)
+	if m == nil {
+		return false, false
+	}
+	isKey := func(operand string) bool { return operand == b.targets[0] || operand == b.targets[0]+".key" }
+	return isKey(m[1]) && ownKey().MatchString(m[3]) || isKey(m[3]) && ownKey().MatchString(m[1]), m[2] == "="
 }
 
 func hasInlineIf(text string, offset int) bool {

@@ -78,25 +78,30 @@ func isSeparator(r rune) bool { return strings.ContainsRune("/\"'\\ \t\r\n,:=()[
 
 // findName returns the variable that a passage helps to define, or "". isWhole is true if the passage is its whole value.
 func findName(p *outside.Passage) (name string, isWhole bool) {
-	keys, at := p.Keys, -1
-	for n, key := range keys {
-		if at < 0 && (key == "with" || p.State == outside.Indirect && slices.Contains([]string{"vars", "outputs", "set_fact"}, key)) {
-			at = n + 1
-		}
-	}
-	switch {
-	case at >= 0:
-	case len(keys) == 0 || p.State != outside.Indirect || slices.Contains(conditionKeys, lastKey(p)):
-	case keys[0] == "resources" && len(keys) > 3 && keys[2] != "defaults" && keys[3] != "for_each":
-		at = 3 // a property of a role's instance, below its type and name
-	case !slices.Contains(manifestKeys, keys[0]):
-		at = 0 // a variable file
-	}
+	keys, at := p.Keys, findNameKey(p)
 	if at < 0 || at >= len(keys) {
 		return "", false
 	}
 	rest := keys[at+1:]
 	return keys[at], !p.IsItem && (len(rest) == 0 || at > 0 && slices.Equal(rest, []string{"default"}))
+}
+
+// findNameKey returns the index in p.Keys of the variable that a passage helps to define, or -1.
+func findNameKey(p *outside.Passage) int {
+	keys := p.Keys
+	precedesNames := func(key string) bool {
+		return key == "with" || p.State == outside.Indirect && slices.Contains([]string{"vars", "outputs", "set_fact"}, key)
+	}
+	switch at := slices.IndexFunc(keys, precedesNames); {
+	case at >= 0:
+		return at + 1
+	case len(keys) == 0 || p.State != outside.Indirect || slices.Contains(conditionKeys, lastKey(p)):
+	case keys[0] == "resources" && len(keys) > 3 && keys[2] != "defaults" && keys[3] != "for_each":
+		return 3 // a property of a role's instance, below its type and name
+	case !slices.Contains(manifestKeys, keys[0]):
+		return 0 // a variable file
+	}
+	return -1
 }
 
 var (

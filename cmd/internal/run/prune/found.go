@@ -174,12 +174,17 @@ func (p *Records) encodeFound(results []model.Result) (text []byte) {
 		}
 	}
 	for _, c := range p.Options.Found {
-		isSettled := isTraced[c.Key()] || p.isPrunableByAnyPath(c.Key()) || p.isUndeclaredPiece(c)
-		if !isSettled && (!p.reportsPreexisting() || p.isDeclared(c)) {
+		if !isTraced[c.Key()] && p.keepsFoundEntry(c) {
 			add(*c)
 		}
 	}
 	return text
+}
+
+// keepsFoundEntry reports whether an old entry stays although no resource has inspected its object in this run.
+func (p *Records) keepsFoundEntry(c *model.Creation) bool {
+	isSettled := p.isPrunableByAnyPath(c.Key()) || p.isUndeclaredPiece(c)
+	return !isSettled && (!p.reportsPreexisting() || p.isDeclared(c))
 }
 
 // wasInPlace reports whether t describes an object that already existed and still does. Entries of a copied directory do
