@@ -190,8 +190,8 @@ var userinfo = model.Pattern(`([A-Za-z][A-Za-z0-9+.-]*://)[^\s/]*@`)
 func redactConfiguration(text string) string {
 	text = setting().ReplaceAllStringFunc(text, func(line string) string {
 		match := setting().FindStringSubmatch(line)
-		namesFile := secret.RateName(match[2]) != secret.Token && secret.IsPath(match[3])
-		if secret.IsFieldName(match[2]) && !namesFile {
+		isAddress := secret.IsPath(match[3]) || userinfo().MatchString(match[3]) // the credentials of a URL are hidden below
+		if secret.IsFieldName(match[2]) && (secret.IsPasswordName(match[2]) || !isAddress) {
 			return match[1] + hidden
 		}
 		return line

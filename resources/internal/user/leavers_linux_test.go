@@ -119,6 +119,8 @@ func (m box) testLeavers(t *testing.T) {
 		"checks: {admin: {command: sudo -l -U ida /bin/true, patience: 0}}\n"
 	apply(fmt.Sprintf(mistyped, "two"), 0)
 	apply(fmt.Sprintf(mistyped, "tow"), 1, "check:admin passes again")
+	apply("", 1, "user ida has left the manifest") // ida is older than the manifest, and has a password
+	m.Shell(t, "usermod -e 1 ida")
 	apply("", 0)
 
 	apply("- group: [{crew: {}}]\n", 0)

@@ -34,6 +34,7 @@ func TestMachine(t *testing.T) {
 	t.Run("ageing", m.testAgeing)
 	t.Run("key pair", func(t *testing.T) { m.walk(t, pairSteps) })
 	t.Run("sites", m.testSites)
+	m.Shell(t, "rm -f /run/sshd.pid") // the next tests edit sshd's files without a reload, which would be unmet
 	t.Run("undo", m.testUndo)
 	t.Run("leavers", m.testLeavers)
 	t.Run("last admin", m.testLastAdmin)
