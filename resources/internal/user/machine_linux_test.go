@@ -28,13 +28,13 @@ func TestMachine(t *testing.T) {
 		m.walk(t, directorySteps)
 	})
 	t.Run("server", m.testServer)
+	m.Shell(t, "rm -f /run/sshd.pid") // the next tests edit sshd's files without a reload, which would be unmet
 	t.Run("access", m.testAccess)
 	t.Run("guards", m.testGuards)
 	t.Run("recurse_owner", func(t *testing.T) { m.walk(t, treeSteps) })
 	t.Run("ageing", m.testAgeing)
 	t.Run("key pair", func(t *testing.T) { m.walk(t, pairSteps) })
 	t.Run("sites", m.testSites)
-	m.Shell(t, "rm -f /run/sshd.pid") // the next tests edit sshd's files without a reload, which would be unmet
 	t.Run("undo", m.testUndo)
 	t.Run("leavers", m.testLeavers)
 	t.Run("last admin", m.testLastAdmin)

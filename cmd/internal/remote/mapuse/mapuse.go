@@ -205,10 +205,14 @@ func (s search) followForEach(at place) []Use {
 			places = append(places, locate(p, "each.value", "each.value")...)
 		}
 	}
-	uses := at.prepend(s.followAll(places), every)
+	return markSkipped(at.prepend(s.followAll(places), every), len(at.selectors))
+}
+
+// markSkipped makes the selector with index n Computed in each use that a condition in Jinja may skip for some items.
+func markSkipped(uses []Use, n int) []Use {
 	for _, u := range uses {
 		if p := u.passage; p != nil && (p.IsJinja || p.Line == 0) && maySkipItems(p.Text, u.start) { // a template has no line
-			u.selectors[len(at.selectors)].reach = Computed
+			u.selectors[n].reach = Computed
 		}
 	}
 	return uses
