@@ -146,7 +146,7 @@ func (m box) testLeavers(t *testing.T) {
 	apply("- line: [{key: {path: /home/ole/.ssh/authorized_keys, line: '"+keyB+"'}}]\n", 0, "user#ole (login)", "user#ole (in sudo)")
 	m.settle(t, "cat /home/ole/.ssh/authorized_keys", 0, "b@test", "!a@test")
 	apply(failure, 1)
-	apply("", 1, "unmet/line#key") // the line existed before line#key declared it
+	apply("", 0, "!unmet/line#key") // the line existed before line#key declared it, but the account is expired
 	m.settle(t, "id -nG ole; cat /home/ole/.ssh/authorized_keys", 0, "!adm", "!sudo", "b@test")
 	m.settle(t, "getent shadow ole | cut -d: -f8 | sed 's/.*/<&>/'", 0, "<2>")
 }
