@@ -95,9 +95,9 @@ func (g *pairing) refuseCrossing() {
 	}
 }
 
-// warnOfUnconnected reports commands that are written inside a pair, but do not run inside it. The pairs of one
+// checkUnconnected reports commands that are written inside a pair, but do not run inside it. The pairs of one
 // declaration, as with `for_each`, are judged together, because the items of the steps lie between all of them.
-func (g *pairing) warnOfUnconnected() {
+func (g *pairing) checkUnconnected() {
 	groups := map[model.Pos][]*pair{}
 	var openers []int
 	for _, p := range g.pairs {

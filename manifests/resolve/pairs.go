@@ -47,7 +47,7 @@ func addPairs(in entry.Entries, names *names, order []int, sink *entry.Sink) []i
 	if g.refuseUnused(); sink.Count() > 0 {
 		return order
 	}
-	g.warnOfUnconnected()
+	g.checkUnconnected()
 	g.inheritFromClosers()
 	g.sort(nil)
 	for _, p := range g.pairs {

@@ -14,8 +14,8 @@ func (p *Records) isAutoPruned(r *model.Resource) bool {
 	if r.Prune.Auto {
 		return true
 	}
-	at := slices.IndexFunc(p.Options.Types, func(t model.Type) bool { return t.Name == r.Type })
-	return at >= 0 && p.Options.Types[at].Usage.AutoPrune
+	typ := p.findTypeByName(r.Type)
+	return typ != nil && typ.Usage.AutoPrune
 }
 
 // findStayingInstance keeps a file that the instances of a role share, such as a script, while another instance of that
