@@ -120,7 +120,7 @@ A refresh is owed, and recorded in the journal, from the moment when the publish
 		More:    `Use it when the other resource should not refer to this one. See subscribe for the effect of a refresh.`,
 		Example: "exec#reload"},
 	{Name: "on_refresh", Kind: Choice, Choices: []string{"run", "check"}, Default: "run", Meaning: "run: a refresh runs the resource regardless of creates and guards; check: creates and guards decide after a refresh too, which is the default for a refreshonly command with a guard",
-		More:    `It has an effect only on a resource that subscribes to another one or is notified. Such a resource has to write it if it has onlyif or unless. With check, a creates or guard that decides against running also settles the refresh: it is no longer owed.`,
+		More:    `It has an effect only on a resource that subscribes to another one or is notified. Such a resource must set on_refresh if it has onlyif or unless and is not refreshonly. With check, a creates or guard that decides against running also settles the refresh: it is no longer owed.`,
 		Example: "check"},
 	{Name: "timeout", Kind: Duration, Default: "0", Meaning: "limit for each attempt, from the start of its process; with 0 the command of an exec has no limit",
 		More: `A number with a unit (ms, s, m, h, d for 24 hours, or w), or several of them, such as 1h30m. At the limit the whole process group gets TERM and, ten seconds later, KILL. The resource has then failed, regardless of its exit code.
