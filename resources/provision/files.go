@@ -190,8 +190,9 @@ var userinfo = model.Pattern(`([A-Za-z][A-Za-z0-9+.-]*://)[^\s/]*@`)
 func redactConfiguration(text string) string {
 	text = setting().ReplaceAllStringFunc(text, func(line string) string {
 		match := setting().FindStringSubmatch(line)
-		isAddress := secret.IsPath(match[3]) || userinfo().MatchString(match[3]) // the credentials of a URL are hidden below
-		if secret.IsFieldName(match[2]) && (secret.IsPasswordName(match[2]) || !isAddress) {
+		isURL := userinfo().MatchString(match[3]) && !strings.Contains(match[3], "?") // its credentials are hidden below
+		isCertain := secret.IsPasswordName(match[2]) || secret.RateName(strings.NewReplacer(".", "_", "-", "_").Replace(match[2])) == secret.Token
+		if secret.IsFieldName(match[2]) && (isCertain || !isURL && !secret.IsPath(match[3])) {
 			return match[1] + hidden
 		}
 		return line

@@ -14,6 +14,7 @@ func TestMask(t *testing.T) {
 		{"hosts = nats://u:hunter2@h1:4222,nats://T0KEN@h2:4222,nats://h3:4222", "hosts = nats://***@h1:4222,nats://***@h2:4222,nats://h3:4222"},
 		{"+dsn = postgres://u:hunter2@h/db", "+dsn = postgres://***@h/db"},
 		{"dsn = postgres://u:hunt@er2@h/db", "dsn = postgres://***@h/db"},
+		{"dsn = postgres://app@h/db?password=hunter2", "dsn = ***"},
 		{"owner = ops@example.net, https://example.net/~a@b", "owner = ops@example.net, https://example.net/~a@b"},
 	}
 	for _, tt := range tests {

@@ -95,10 +95,10 @@ func findLoop(blocks []block, name string) *block {
 
 var (
 	comparison = model.Pattern(`^\s*(\S+?)\s*([=!])=\s*(\S+)\s*$`)
-	isDefined  = model.Pattern(`^\s*\S+\s+is\s+defined\s*$`)
+	isDefined  = model.Pattern(`^\s*(\S+)\s+is\s+defined\s*$`)
 	inlineIf   = model.Pattern(`^[^}]*\sif\s[^}]*\}\}`)
-	readsFact  = model.Pattern(`\bhost\.\w`)
-	hostWords  = []string{"inventory_hostname", "inventory_hostname_short", "group_names", "loop"}
+	// factOrLiteral matches the parts of a condition that are a fact, a literal or an operator.
+	factOrLiteral = model.Pattern(`\bhost(?:\.\w+)+|"[^"]*"|'[^']*'|\b(?:and|or|not|in|is|defined|true|false|\d+)\b|\W`)
 )
 
 // rateConditions returns the reach of a use at an offset, inside the loop that defines the variable name. The result is
@@ -106,20 +106,23 @@ var (
 // as any condition may that does not test only a fact. alias is another name for the item, or "".
 func rateConditions(text string, offset int, name, alias string) Reach {
 	blocks := listBlocks(text, offset)
-	loop, reach := findLoop(blocks, name), Looped
+	loop := findLoop(blocks, name)
 	if loop == nil || hasInlineIf(text, offset) {
 		return Computed
 	}
-	selects := func(w string) bool {
-		return w == alias || slices.Contains(loop.targets, w) || slices.Contains(hostWords, w)
-	}
-	for _, b := range blocks {
-		for _, c := range b.conditions {
-			switch isOwn, isEqual := loop.comparesWithOwnKey(c.text); {
+	return loop.rate(blocks, alias)
+}
+
+// rate implements rateConditions for the loop b, and the blocks around a use.
+func (b *block) rate(blocks []block, alias string) Reach {
+	reach := Looped
+	isOfItem := func(w string) bool { return w == alias || slices.Contains(b.targets, w) }
+	for _, outer := range blocks {
+		for _, c := range outer.conditions {
+			switch isOwn, isEqual := b.comparesWithOwnKey(c.text); {
 			case isOwn && c.want == isEqual:
 				return None
-			case isOwn, isDefined().MatchString(c.text):
-			case !readsFact().MatchString(c.text), slices.ContainsFunc(word().FindAllString(c.text, -1), selects):
+			case !isOwn && !testsOnlyFacts(c.text) && !testsItemIsDefined(c.text, isOfItem):
 				reach = Computed
 			}
 		}
@@ -137,16 +140,26 @@ func (b *block) comparesWithOwnKey(text string) (isOwn, isEqual bool) {
 	return isKey(m[1]) && ownKey().MatchString(m[3]) || isKey(m[3]) && ownKey().MatchString(m[1]), m[2] == "="
 }
 
+// testsOnlyFacts reports whether a condition reads nothing but facts.
+func testsOnlyFacts(text string) bool { return factOrLiteral().ReplaceAllString(text, "") == "" }
+
+// testsItemIsDefined reports whether a condition is `X is defined`, where X has a word that names the loop's item or key.
+func testsItemIsDefined(text string, isOfItem func(word string) bool) bool {
+	m := isDefined().FindStringSubmatch(text)
+	return m != nil && slices.ContainsFunc(word().FindAllString(m[1], -1), isOfItem)
+}
+
 func hasInlineIf(text string, offset int) bool {
 	return inlineIf().MatchString(text[strings.LastIndexByte(text[:offset], '{')+1:])
 }
 
-// maySkipItems reports whether a condition in a template may skip the use at an offset for some items of a `for_each`.
-func maySkipItems(text string, offset int) bool {
-	isOnlyOnFact := func(c condition) bool { return readsFact().MatchString(c.text) && !strings.Contains(c.text, "each.") }
-	return hasInlineIf(text, offset) || slices.ContainsFunc(listBlocks(text, offset), func(b block) bool {
-		return len(slices.DeleteFunc(b.conditions, isOnlyOnFact)) > 0
-	})
+// rateForEach is like rateConditions for a use of each.value in the template of a `for_each`.
+func rateForEach(text string, offset int) Reach {
+	if hasInlineIf(text, offset) {
+		return Computed
+	}
+	loop := block{targets: []string{"each"}}
+	return loop.rate(listBlocks(text, offset), "")
 }
 
 var (

@@ -205,14 +205,14 @@ func (s search) followForEach(at place) []Use {
 			places = append(places, locate(p, "each.value", "each.value")...)
 		}
 	}
-	return markSkipped(at.prepend(s.followAll(places), every), len(at.selectors))
+	return rateInJinja(at.prepend(s.followAll(places), every), len(at.selectors))
 }
 
-// markSkipped makes the selector with index n Computed in each use that a condition in Jinja may skip for some items.
-func markSkipped(uses []Use, n int) []Use {
+// rateInJinja sets the reach of the selector with index n, which is a `for_each`, by the Jinja conditions around each use.
+func rateInJinja(uses []Use, n int) []Use {
 	for _, u := range uses {
-		if p := u.passage; p != nil && (p.IsJinja || p.Line == 0) && maySkipItems(p.Text, u.start) { // a template has no line
-			u.selectors[n].reach = Computed
+		if p := u.passage; p != nil && (p.IsJinja || p.Line == 0) && u.selectors[n].reach == Looped { // a template has no line
+			u.selectors[n].reach = rateForEach(p.Text, u.start)
 		}
 	}
 	return uses

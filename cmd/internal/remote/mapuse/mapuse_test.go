@@ -48,6 +48,8 @@ func TestHowATextReadsThePrivateKeyOfAnotherHost(t *testing.T) {
 			`${var.keys[host.primary]}`, `{{ keys[peer].private }}`, `{% for h in peers %}{{ keys[h] }}{% endfor %}`,
 			`{% for h in groups.db + peers %}{{ keys[h].private }}{% endfor %}`,
 			`{% for h, k in keys.items() if h == host.primary %}{{ k.private }}{% endfor %}`,
+			`{% if is_hub and host.stage == 'prod' %}{% for n, p in keys.items() %}{{ p.private }}{% endfor %}{% endif %}`,
+			`{% if hub is defined %}{% for n, p in keys.items() %}{{ p.private }}{% endfor %}{% endif %}`,
 			`{% if is_hub %}{% for n, p in keys.items() %}{{ p.private }}{% endfor %}{% endif %}`,
 			`{% if 'db' in group_names %}{% for h in keys %}{{ keys[h].private }}{% endfor %}{% endif %}`,
 		},
