@@ -24,7 +24,7 @@ tasks:
     vars: {name: null}
     command: |
       ls testdata/script/${var.name}.txtar >/dev/null
-      SETTLE_LONG_TESTS=1 go test -vet=off ./cmd/settle/scripts -run "Scripts/^${var.name}\$"
+      SETTLE_LONG_TESTS=1 go test -vet=off ./cmd/settle/e2e/scripts -run "Scripts/^${var.name}\$"
   # Run the examples of a page of the manual, as in settle task page tasks.md
   page:
     vars: {name: null}
@@ -50,8 +50,8 @@ tasks:
   lint:shell:
     <<: *check
     command: >-
-      shellcheck -x -P SCRIPTDIR resources/internal/library/types/*/*.sh
-      cmd/internal/catalogue/roles/{*/*.sh,site/reload-nginx} cmd/internal/cli/starter/type/*.sh
+      shellcheck -x -P SCRIPTDIR resources/servers/library/types/*/*.sh
+      manifests/catalogue/roles/{*/*.sh,site/reload-nginx} cmd/internal/cli/starter/type/*.sh
       testdata/kernel/* testdata/capture/* testdata/{machine,import/table}/*.sh
       testdata/releases/{make,site/backed-up/data.sh} testdata/runners/{bin/*,actions/setup-go/go}
       .packaging/{as-root,toolchain} .ci/lint* .ci/{nightly,run,steps,test,timed}

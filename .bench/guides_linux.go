@@ -128,7 +128,7 @@ func (b *box) bootGuides() error {
 	if err := b.boot(); err != nil {
 		return err
 	}
-	const shop = "cmd/settle/catalogue/testdata/"
+	const shop = "cmd/settle/e2e/catalogue/testdata/"
 	for _, path := range []string{guidesManifest, "testdata/machine/pebble.sh", shop + "shop.sh", shop + "shop.py"} {
 		text, err := os.ReadFile(filepath.Join(b.lab.root, path))
 		if err := errors.Join(err, b.write("project/"+filepath.Base(path), string(text))); err != nil {

@@ -3,7 +3,7 @@ package manifests
 import (
 	"gopkg.in/yaml.v3"
 
-	"github.com/settle-cm/settle/manifests/internal/inventory"
+	"github.com/settle-cm/settle/manifests/internal/ansible/inventory"
 	"github.com/settle-cm/settle/manifests/outside"
 )
 

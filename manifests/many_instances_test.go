@@ -20,7 +20,7 @@ func TestInstancesShareTheirCompiledCode(t *testing.T) {
 		fmt.Fprintf(&text, "  - job%d: {schedule: '%d 2 * * mon-fri', command: backup, environment: {V%[1]d: x}}\n", n, n%60)
 	}
 	src, types := project(text.String(), nil, nil)
-	src.Folders.Library, src.Budget = os.DirFS("../resources/internal/library/types"), new(budget.Budget)
+	src.Folders.Library, src.Budget = os.DirFS("../resources/servers/library/types"), new(budget.Budget)
 	src.Budget.Spend(budget.TextBytes, 256<<20/10*9)
 	if m, problems, _ := manifests.Load(src, types); m == nil || len(m.Resources) != jobs {
 		t.Fatalf("%d jobs do not load: %v", jobs, problems)

@@ -4,9 +4,9 @@ import (
 	"context"
 
 	"github.com/settle-cm/settle/model"
-	"github.com/settle-cm/settle/resources/internal/login/guess"
-	"github.com/settle-cm/settle/resources/internal/login/probe"
-	"github.com/settle-cm/settle/resources/internal/passwd"
+	"github.com/settle-cm/settle/resources/servers/login/guess"
+	"github.com/settle-cm/settle/resources/servers/login/probe"
+	"github.com/settle-cm/settle/resources/servers/passwd"
 )
 
 // TestAccess tests whether each admin can log in to this machine from each address, and become root. It needs root.

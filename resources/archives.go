@@ -6,8 +6,8 @@ import (
 
 	"github.com/settle-cm/settle/providers/fetch"
 	"github.com/settle-cm/settle/providers/files"
-	"github.com/settle-cm/settle/resources/archive"
 	"github.com/settle-cm/settle/resources/internal/kit"
+	"github.com/settle-cm/settle/resources/servers/archive"
 )
 
 // archives returns the options of the `archive` type.

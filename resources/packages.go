@@ -4,14 +4,14 @@ import (
 	"context"
 
 	"github.com/settle-cm/settle/model"
-	"github.com/settle-cm/settle/providers/apt"
-	"github.com/settle-cm/settle/providers/dnf"
 	"github.com/settle-cm/settle/providers/facts"
 	"github.com/settle-cm/settle/providers/proc"
-	"github.com/settle-cm/settle/providers/system"
+	"github.com/settle-cm/settle/providers/servers/apt"
+	"github.com/settle-cm/settle/providers/servers/dnf"
+	"github.com/settle-cm/settle/providers/servers/system"
 	"github.com/settle-cm/settle/resources/internal/kit"
-	"github.com/settle-cm/settle/resources/internal/repository"
-	pkg "github.com/settle-cm/settle/resources/package"
+	pkg "github.com/settle-cm/settle/resources/servers/package"
+	"github.com/settle-cm/settle/resources/servers/repository"
 )
 
 // packageManagers connects the `package` type to apt and dnf.

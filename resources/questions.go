@@ -6,8 +6,8 @@ import (
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/resources/internal/check"
-	"github.com/settle-cm/settle/resources/internal/programs"
-	"github.com/settle-cm/settle/resources/service"
+	"github.com/settle-cm/settle/resources/servers/programs"
+	"github.com/settle-cm/settle/resources/servers/service"
 )
 
 // Asker runs the health checks that an apply stored for `settle check`.

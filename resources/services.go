@@ -4,12 +4,12 @@ import (
 	"os"
 
 	"github.com/settle-cm/settle/model"
-	"github.com/settle-cm/settle/providers/openrc"
 	"github.com/settle-cm/settle/providers/proc"
-	"github.com/settle-cm/settle/providers/system"
-	"github.com/settle-cm/settle/providers/systemd"
+	"github.com/settle-cm/settle/providers/servers/openrc"
+	"github.com/settle-cm/settle/providers/servers/system"
+	"github.com/settle-cm/settle/providers/servers/systemd"
 	"github.com/settle-cm/settle/resources/internal/kit"
-	"github.com/settle-cm/settle/resources/service"
+	"github.com/settle-cm/settle/resources/servers/service"
 )
 
 // services connects the `service` type to systemd and OpenRC.

@@ -9,11 +9,11 @@ import (
 	"sync"
 
 	"github.com/settle-cm/settle/model"
-	"github.com/settle-cm/settle/providers/system"
-	"github.com/settle-cm/settle/providers/systemd"
+	"github.com/settle-cm/settle/providers/servers/system"
+	"github.com/settle-cm/settle/providers/servers/systemd"
 	"github.com/settle-cm/settle/resources/internal/kit"
-	"github.com/settle-cm/settle/resources/internal/login/sshd"
-	"github.com/settle-cm/settle/resources/service"
+	"github.com/settle-cm/settle/resources/servers/login/sshd"
+	"github.com/settle-cm/settle/resources/servers/service"
 )
 
 // formerAddresses maps a run id to sshd's listen addresses before that run. It is global, because a run that reads facts

@@ -5,9 +5,9 @@ import (
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/files"
-	"github.com/settle-cm/settle/providers/system"
+	"github.com/settle-cm/settle/providers/servers/system"
 	"github.com/settle-cm/settle/resources/internal/kit"
-	"github.com/settle-cm/settle/resources/internal/survey"
+	"github.com/settle-cm/settle/resources/servers/survey"
 )
 
 // Survey finds what admins set up on this machine outside the manifest, for `settle capture`. It needs root, and changes

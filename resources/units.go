@@ -12,8 +12,8 @@ import (
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
 	"github.com/settle-cm/settle/providers/proc"
-	"github.com/settle-cm/settle/providers/system"
-	"github.com/settle-cm/settle/providers/systemd"
+	"github.com/settle-cm/settle/providers/servers/system"
+	"github.com/settle-cm/settle/providers/servers/systemd"
 	"github.com/settle-cm/settle/resources/exec"
 )
 

@@ -21,7 +21,7 @@ jobs:
         run: sudo apt-get purge -qy '?installed ?name("^(docker-|containerd|moby-)")'
       - run: sudo env "PATH=$PATH" CI=true .ci/run # only root can boot the disposable machines
       - name: without root, where some tests assert other things
-        run: go test ./... && SETTLE_LONG_TESTS=1 go test ./cmd/settle/scripts
+        run: go test ./... && SETTLE_LONG_TESTS=1 go test ./cmd/settle/e2e/scripts
       - name: settle applies its own example, and says so here
         run: go run ./cmd/settle apply --ci github manifests/examples/hello.yaml
   newest-go: # the README's command, with the Go that a newcomer downloads
@@ -84,7 +84,7 @@ jobs:
       - run: go run ./cmd/settle apply manifests/examples/hello.yaml
       # The whole suite needs Linux.
       - run: go test -vet=off ./model/... ./manifests/... ./providers/{proc,posix,shell,inputs,journal,internal/bash32} ./resources/{exec,provision}
-      - run: go test -vet=off ./cmd/settle/scripts -run 'Scripts/prune_case$' # this runner's disk ignores case
+      - run: go test -vet=off ./cmd/settle/e2e/scripts -run 'Scripts/prune_case$' # this runner's disk ignores case
   advice: # it may fail without a change of ours, when a new vulnerability is published
     runs-on: ubuntu-24.04
     timeout-minutes: 15

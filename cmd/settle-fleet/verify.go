@@ -9,7 +9,7 @@ import (
 	"os"
 	"time"
 
-	"github.com/settle-cm/settle/cmd/internal/remote/bundle"
+	"github.com/settle-cm/settle/cmd/internal/servers/remote/bundle"
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/release"
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/signature"
 	"github.com/settle-cm/settle/providers/bounded"

@@ -9,7 +9,7 @@ import (
 	"github.com/settle-cm/settle/testdata/tier"
 )
 
-// cmd/settle/ssh applies the example to four machines, with -cluster.
+// cmd/settle/e2e/ssh applies the example to four machines, with -cluster.
 func TestExampleClusterFollowsItsFacts(t *testing.T) {
 	tier.RequireLong(t, "it loads the example for each host many times")
 	dir := t.TempDir()

@@ -26,7 +26,7 @@ func TestExamples(t *testing.T) {
 		t.Run(filepath.Base(file), func(t *testing.T) {
 			t.Parallel()
 			if filepath.Base(file) == "server.yaml" {
-				t.Skip("it changes the machine: resources/internal/user applies it in a disposable one")
+				t.Skip("it changes the machine: resources/servers/user applies it in a disposable one")
 			}
 			dir := t.TempDir()
 			copyInto(t, dir, file)

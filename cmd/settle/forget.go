@@ -9,7 +9,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/project/state"
 	"github.com/settle-cm/settle/cmd/internal/run/stale"
-	"github.com/settle-cm/settle/cmd/internal/run/undo"
+	"github.com/settle-cm/settle/cmd/internal/undo"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/download"
 	"github.com/settle-cm/settle/model/secret"

@@ -7,7 +7,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/settle-cm/settle/cmd/internal/cli/importer"
+	"github.com/settle-cm/settle/cmd/internal/ansible/importer"
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/report/publish"
 	"github.com/settle-cm/settle/model"

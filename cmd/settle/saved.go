@@ -8,10 +8,10 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/project/state"
-	"github.com/settle-cm/settle/cmd/internal/remote/operator"
-	"github.com/settle-cm/settle/cmd/internal/remote/server"
-	"github.com/settle-cm/settle/cmd/internal/remote/wire"
 	"github.com/settle-cm/settle/cmd/internal/run/scope"
+	"github.com/settle-cm/settle/cmd/internal/servers/remote/operator"
+	"github.com/settle-cm/settle/cmd/internal/servers/remote/server"
+	"github.com/settle-cm/settle/cmd/internal/servers/remote/wire"
 )
 
 // runSaved applies the saved plan named by --plan. The plan file determines whether the apply is local or runs on remote

@@ -13,8 +13,8 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/project/argfiles"
-	"github.com/settle-cm/settle/cmd/internal/remote/operator"
-	"github.com/settle-cm/settle/cmd/internal/remote/payload"
+	"github.com/settle-cm/settle/cmd/internal/servers/remote/operator"
+	"github.com/settle-cm/settle/cmd/internal/servers/remote/payload"
 	"github.com/settle-cm/settle/model"
 )
 

@@ -13,11 +13,11 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/mode"
-	"github.com/settle-cm/settle/cmd/internal/remote/locale"
-	"github.com/settle-cm/settle/cmd/internal/remote/payload"
-	"github.com/settle-cm/settle/cmd/internal/remote/server"
-	"github.com/settle-cm/settle/cmd/internal/remote/wire"
 	"github.com/settle-cm/settle/cmd/internal/report/terminal"
+	"github.com/settle-cm/settle/cmd/internal/servers/remote/locale"
+	"github.com/settle-cm/settle/cmd/internal/servers/remote/payload"
+	"github.com/settle-cm/settle/cmd/internal/servers/remote/server"
+	"github.com/settle-cm/settle/cmd/internal/servers/remote/wire"
 	"github.com/settle-cm/settle/cmd/internal/signals/early"
 	"github.com/settle-cm/settle/providers/proc"
 )

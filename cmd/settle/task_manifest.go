@@ -5,7 +5,7 @@ import (
 	"path/filepath"
 
 	"github.com/settle-cm/settle/cmd/internal/project/argfiles"
-	"github.com/settle-cm/settle/cmd/internal/remote/operator"
+	"github.com/settle-cm/settle/cmd/internal/servers/remote/operator"
 	"github.com/settle-cm/settle/manifests"
 )
 

@@ -7,11 +7,11 @@ import (
 	"strings"
 	"time"
 
-	"github.com/settle-cm/settle/cmd/internal/catalogue"
 	"github.com/settle-cm/settle/cmd/internal/cli/complete"
-	"github.com/settle-cm/settle/cmd/internal/cli/origins"
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
+	"github.com/settle-cm/settle/cmd/internal/servers/origins"
+	"github.com/settle-cm/settle/manifests/catalogue"
 )
 
 // offerCatalogue completes the arguments of `settle type add`.

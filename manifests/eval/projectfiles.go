@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/manifests/entry"
-	"github.com/settle-cm/settle/manifests/internal/jinja/lookups"
+	"github.com/settle-cm/settle/manifests/internal/ansible/jinja/lookups"
 	"github.com/settle-cm/settle/manifests/internal/project"
 	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/manifests/parse"

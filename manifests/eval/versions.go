@@ -6,8 +6,8 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/manifests/internal/ansible/inventory"
 	"github.com/settle-cm/settle/manifests/internal/expressions"
-	"github.com/settle-cm/settle/manifests/internal/inventory"
 	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/model/value"
 )

@@ -33,7 +33,7 @@ const (
 const splitManifest = "split it into several manifests"
 
 // works says how much of each kind exhausts a budget by itself. Each amount takes about two
-// seconds, or 600 MB, in its most expensive form: see BenchmarkLargestManifests in cmd/settle/hostile.
+// seconds, or 600 MB, in its most expensive form: see BenchmarkLargestManifests in cmd/settle/e2e/hostile.
 var works = [...]struct {
 	most             int
 	noun, suggestion string

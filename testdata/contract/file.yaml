@@ -1,4 +1,4 @@
-# The keys of a case are described in cmd/settle/contract/contract_test.go.
+# The keys of a case are described in cmd/settle/e2e/contract/contract_test.go.
 - name: a directory with a file and a link
   resources: |
     - file:

@@ -2,7 +2,7 @@
 // already has. The files are compatible with the age tool. A file's recipients, the public keys it is encrypted for, are
 // listed in a .recipients file.
 //
-// The packages project and remote decrypt with it; cli/secretfiles and cli/capture also encrypt. Start with [Keys.Decrypt]
+// The packages project and remote decrypt with it; cli/secretfiles and servers/capture also encrypt. Start with [Keys.Decrypt]
 // and [ReadRecipients].
 package encrypted
 

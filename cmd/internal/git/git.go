@@ -1,4 +1,4 @@
-// Package git runs the git binary; no other Go code in settle does so. It is used by cli/origins, remote/site and checkout.
+// Package git runs the git binary; no other Go code in settle does so. It is used by servers/origins, remote/site and checkout.
 // Start with [OfProject] and [Repository.Run].
 //
 // settle may be started by a git hook, and then inherits GIT_DIR and related variables. With only GIT_DIR set, git treats

@@ -10,9 +10,9 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/mode"
-	"github.com/settle-cm/settle/cmd/internal/run/lockout"
-	"github.com/settle-cm/settle/cmd/internal/run/lockout/tested"
 	"github.com/settle-cm/settle/cmd/internal/run/scope"
+	"github.com/settle-cm/settle/cmd/internal/undo/lockout"
+	"github.com/settle-cm/settle/cmd/internal/undo/lockout/tested"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/resources"
 )

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/mode"
-	"github.com/settle-cm/settle/cmd/internal/run/verdict"
+	"github.com/settle-cm/settle/cmd/internal/undo/verdict"
 	"github.com/settle-cm/settle/model"
 )
 

@@ -5,8 +5,8 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/settle-cm/settle/cmd/internal/catalogue"
 	"github.com/settle-cm/settle/cmd/internal/project/typetable"
+	"github.com/settle-cm/settle/manifests/catalogue"
 	"github.com/settle-cm/settle/model"
 )
 

@@ -4,8 +4,8 @@ import (
 	"context"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
-	"github.com/settle-cm/settle/cmd/internal/run/lockout"
-	"github.com/settle-cm/settle/cmd/internal/run/undo"
+	"github.com/settle-cm/settle/cmd/internal/undo"
+	"github.com/settle-cm/settle/cmd/internal/undo/lockout"
 )
 
 // keepAccess sets q.KeepsAccess if the rollback of record must leave access alone. If nothing else is left to roll back,

@@ -2,7 +2,7 @@
 // settle compares these digests to detect an edit that lifts the hold. The loader (manifests and its packages decode, eval
 // and lower) calls it. Start with [Builder].
 //
-// The state stores HMACs of the digests. If you change the encoding, also change digestFormat in cmd/internal/run/undo, or
+// The state stores HMACs of the digests. If you change the encoding, also change digestFormat in cmd/internal/undo, or
 // an upgrade will look like an edit.
 package digests
 

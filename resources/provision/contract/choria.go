@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/settle-cm/settle/providers/dnf"
+	"github.com/settle-cm/settle/providers/servers/dnf"
 )
 
 // provisionKey is the configuration key by which a Choria server provisions itself.

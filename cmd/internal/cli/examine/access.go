@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/settle-cm/settle/cmd/internal/run/lockout"
-	"github.com/settle-cm/settle/cmd/internal/run/lockout/tested"
+	"github.com/settle-cm/settle/cmd/internal/undo/lockout"
+	"github.com/settle-cm/settle/cmd/internal/undo/lockout/tested"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/journal"
 	"github.com/settle-cm/settle/resources"

@@ -9,7 +9,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/health/timer"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/journal"
-	"github.com/settle-cm/settle/resources/service"
+	"github.com/settle-cm/settle/resources/servers/service"
 )
 
 // addFaults adds the faults from the last `settle check`, and the declared units that systemd reports as failed.

@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"github.com/settle-cm/settle/cmd/internal/health"
-	"github.com/settle-cm/settle/cmd/internal/run/undo"
-	"github.com/settle-cm/settle/cmd/internal/run/verdict"
+	"github.com/settle-cm/settle/cmd/internal/undo"
+	"github.com/settle-cm/settle/cmd/internal/undo/verdict"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/journal"
 )

@@ -8,7 +8,7 @@ import (
 	"github.com/settle-cm/settle/providers/bounded"
 )
 
-// OriginsFile records where the types in its directory were copied from. Package cli/origins writes and validates it.
+// OriginsFile records where the types in its directory were copied from. Package servers/origins writes and validates it.
 const OriginsFile = "origins.lock"
 
 // CatalogueSource is the source of the embedded roles in OriginsFile.

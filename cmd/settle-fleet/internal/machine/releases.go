@@ -13,7 +13,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/settle-cm/settle/cmd/internal/remote/bundle"
+	"github.com/settle-cm/settle/cmd/internal/servers/remote/bundle"
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/release"
 	"github.com/settle-cm/settle/providers/files"
 	"github.com/settle-cm/settle/providers/replace"

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/settle-cm/settle/cmd/internal/remote/bundle"
+	"github.com/settle-cm/settle/cmd/internal/servers/remote/bundle"
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/release"
 )
 

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/settle-cm/settle/cmd/internal/remote/bundle"
+	"github.com/settle-cm/settle/cmd/internal/servers/remote/bundle"
 )
 
 // filesCommand is the hidden settle subcommand that lists the files of a release.

@@ -13,7 +13,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/settle-cm/settle/cmd/internal/remote/bundle"
+	"github.com/settle-cm/settle/cmd/internal/servers/remote/bundle"
 	"github.com/settle-cm/settle/providers/bounded"
 )
 
