@@ -6,27 +6,27 @@ import (
 	"slices"
 
 	"github.com/settle-cm/settle/cmd/internal/project/typetable"
-	"github.com/settle-cm/settle/manifests/catalogue"
 	"github.com/settle-cm/settle/model"
 )
 
 // reportFaultyCopies marks an instance as unmet if its role is a copy from the catalogue that has a known fault. It
 // marks only the first selected instance of a role, because one update repairs them all.
 func (r *run) reportFaultyCopies() {
-	if r.scope.Rules.SkipsFaultyCopies {
+	findFault := r.l.Shipped().FindFault
+	if r.scope.Rules.SkipsFaultyCopies || findFault == nil {
 		return
 	}
 	seen := map[string]bool{}
 	for _, in := range r.l.Whole.Instances {
-		fault, isListed := catalogue.Faults[in.Type]
-		if !isListed || seen[in.Type] || !r.selectsInstance(in.Ref.String()) {
+		affects, effect := findFault(in.Type)
+		if affects == nil || seen[in.Type] || !r.selectsInstance(in.Ref.String()) {
 			continue
 		}
 		seen[in.Type] = true
 		version := typetable.ReadCatalogueVersion(filepath.Dir(in.Dir), in.Type)
-		if fault.Affects(version) {
+		if affects(version) {
 			const text = "this copy of the role %s is from settle %s, and %s; run settle type update %[1]s in the project"
-			r.scope.AddUnmet(in.Ref.String(), in.Pos, fmt.Sprintf(text, in.Type, version, fault.Effect))
+			r.scope.AddUnmet(in.Ref.String(), in.Pos, fmt.Sprintf(text, in.Type, version, effect))
 		}
 	}
 }

@@ -1,5 +1,5 @@
-// Package undo takes snapshots of the objects that a run changes, and restores them in a rollback. Package walk takes the
-// snapshots. Package supervisor and the command `settle undo` start rollbacks. Start reading at [Recorder.BeginStep] and
+// Package undo takes snapshots of the objects that a run changes, and restores them in a rollback. Package protect takes the
+// snapshots. The packages supervisor and rollback (`settle undo`) start rollbacks. Start reading at [Recorder.BeginStep] and
 // [Run].
 //
 // Terms:

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/model/packages"
+	"github.com/settle-cm/settle/model/packages/rpm"
 )
 
 // offerFormat makes dnf repoquery print one line per package version. It contains literal tabs, because dnf5 expands only
@@ -103,7 +104,7 @@ func makeOffer(rows []offered, arch, native string) packages.Offer {
 			o.Provides = []string{JoinName(row.name, row.arch)}
 		}
 	}
-	slices.SortFunc(o.Versions, func(a, b string) int { return Compare(b, a) })
+	slices.SortFunc(o.Versions, func(a, b string) int { return rpm.Compare(b, a) })
 	if len(o.Versions) > 0 {
 		o.Candidate, o.Provides = o.Versions[0], nil
 	}

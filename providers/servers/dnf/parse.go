@@ -7,6 +7,7 @@ import (
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/packages"
+	"github.com/settle-cm/settle/model/packages/rpm"
 )
 
 const (
@@ -83,7 +84,7 @@ func newestBroken(table packages.Table) []packages.Package {
 	for _, entries := range table {
 		for _, p := range entries {
 			key := p.Name + "." + p.Arch
-			if old, ok := newest[key]; p.State == packages.Broken && (!ok || Compare(p.Version, old.Version) > 0) {
+			if old, ok := newest[key]; p.State == packages.Broken && (!ok || rpm.Compare(p.Version, old.Version) > 0) {
 				newest[key] = p
 			}
 		}

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/settle-cm/settle/providers/servers/dnf"
+	"github.com/settle-cm/settle/model/packages/rpm"
 )
 
 // provisionKey is the configuration key by which a Choria server provisions itself.
@@ -41,5 +41,5 @@ func oneOf(value string, words ...string) bool {
 // HasVersion reports whether the running version is the wanted version. Choria Provisioner compares them by rpm's rules, so
 // 0:0.30.0 equals 0.30.0. running is "" if it is not known.
 func HasVersion(running, wanted string) bool {
-	return running != "" && dnf.Compare(running, wanted) == 0
+	return running != "" && rpm.Compare(running, wanted) == 0
 }

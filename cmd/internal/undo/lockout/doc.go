@@ -1,4 +1,4 @@
-// Package lockout detects whether a run has locked the admins out of the host, and decides what to roll back. Package run
+// Package lockout detects whether a run has locked the admins out of the host, and decides what to roll back. Package protect
 // creates one [Policy] per run, package supervisor drives it, and package undo calls [RuleOnUndo]. Start in policy.go.
 //
 // The policy has three sources:

@@ -1,6 +1,6 @@
 // Package supervisor verifies a run's changes with health checks, and rolls the run back after a regression: a check that
 // passed before the run and fails now. It also enforces holds. A hold blocks later runs from reapplying a rolled-back
-// change. Package run creates one Supervisor per run; start reading at [Supervisor.VerifyAndUndo].
+// change. Package protect creates one Supervisor per run; start reading at [Supervisor.VerifyAndUndo].
 //
 // For example, an edit of file#conf breaks the health check check:site:
 //
@@ -15,7 +15,7 @@
 //
 //	Which failures roll back which resources?                 verdict.go
 //	What if the rollback itself causes a regression?          followups.go
-//	What does a hold skip, and when is it deleted?            hold.go (one hold), holds.go (all), ../undo/review.go
+//	What does a hold skip, and when is it deleted?            hold.go (one hold), holds.go (all), ../review.go
 //	Which holds does --again end?                             again.go, sticky.go
 //	Which services does an apply start during a hold?         stopped.go
 //	When do health checks delay a removal or a reboot?        objection.go

@@ -1,4 +1,5 @@
-package dnf
+// Package rpm compares versions by the rules of rpm. The provider dnf and the type provision use it.
+package rpm
 
 import (
 	"cmp"
