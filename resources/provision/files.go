@@ -190,7 +190,7 @@ var userinfo = model.Pattern(`([A-Za-z][A-Za-z0-9+.-]*://)[^\s/]*@`)
 func redactConfiguration(text string) string {
 	text = setting().ReplaceAllStringFunc(text, func(line string) string {
 		match := setting().FindStringSubmatch(line)
-		isURL := userinfo().MatchString(match[3]) && !strings.Contains(match[3], "?") // its credentials are hidden below
+		isURL := userinfo().MatchString(match[3]) && !strings.ContainsAny(match[3], "?;") // its credentials are hidden below
 		isCertain := secret.IsPasswordName(match[2]) || secret.RateName(strings.NewReplacer(".", "_", "-", "_").Replace(match[2])) == secret.Token
 		if secret.IsFieldName(match[2]) && (isCertain || !isURL && !secret.IsPath(match[3])) {
 			return match[1] + hidden

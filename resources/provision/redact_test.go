@@ -15,6 +15,7 @@ func TestMask(t *testing.T) {
 		{"+dsn = postgres://u:hunter2@h/db", "+dsn = postgres://***@h/db"},
 		{"dsn = postgres://u:hunt@er2@h/db", "dsn = postgres://***@h/db"},
 		{"dsn = postgres://app@h/db?password=hunter2", "dsn = ***"},
+		{"dsn = sqlserver://app@h;password=hunter2", "dsn = ***"},
 		{"owner = ops@example.net, https://example.net/~a@b", "owner = ops@example.net, https://example.net/~a@b"},
 	}
 	for _, tt := range tests {

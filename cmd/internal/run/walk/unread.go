@@ -8,8 +8,8 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// reportUnreadRemovals reports the removed settings that a running daemon still has as unmet. A plan or a partial run only
-// notes them, because the complete apply may reload the daemon.
+// reportUnreadRemovals reports a removed setting as unmet while a running daemon still uses it. A plan or a partial run only
+// adds a note, because the complete apply may reload the daemon.
 func (w *Walk) reportUnreadRemovals(ctx context.Context, results []model.Result) {
 	if w.run.Report().IsTask {
 		return

@@ -2,12 +2,11 @@ package mapuse
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/settle-cm/settle/model"
 )
 
-// block is a Jinja `for` or `if` that encloses a use.
+// block is a Jinja `for`, `if` or `macro` that encloses a use.
 type block struct {
 	targets     []string // the variables of a `for`
 	over        string   // the expression that a `for` iterates over
@@ -22,7 +21,7 @@ type condition struct {
 }
 
 var (
-	blockTag = model.Pattern(`(?s)\{#.*?#\}|\{%[-+]?\s*(for|if|elif|else|endfor|endif)\b(.*?)[-+]?%\}`)
+	blockTag = model.Pattern(`(?s)\{#.*?#\}|\{%[-+]?\s*(for|if|elif|else|macro|endfor|endif|endmacro)\b(.*?)[-+]?%\}`)
 	loopHead = model.Pattern(`(?s)^(.*?)\sin\s(.*?)(?:\sif\s(.*))?$`)
 )
 
@@ -41,10 +40,10 @@ func listBlocks(text string, offset int) (open []block) {
 			loop := parseLoop(rest)
 			loop.start, loop.body = m[0], m[1]
 			open = append(open, loop)
-		case tag == "if":
+		case tag == "if" || tag == "macro": // the call of a macro may be under any condition
 			open = append(open, block{conditions: []condition{{rest, true}}})
 		case len(open) == 0:
-		case tag == "endfor" || tag == "endif":
+		case tag == "endfor" || tag == "endif" || tag == "endmacro":
 			open = open[:len(open)-1]
 		default:
 			last := &open[len(open)-1]
@@ -94,75 +93,6 @@ func findLoop(blocks []block, name string) *block {
 }
 
 var (
-	comparison = model.Pattern(`^\s*(\S+?)\s*([=!])=\s*(\S+)\s*$`)
-	isDefined  = model.Pattern(`^\s*(\S+)\s+is\s+defined\s*$`)
-	inlineIf   = model.Pattern(`^[^}]*\sif\s[^}]*\}\}`)
-	// factOrLiteral matches the parts of a condition that are a fact, a literal or an operator.
-	factOrLiteral = model.Pattern(`\bhost(?:\.\w+)+|"[^"]*"|'[^']*'|\b(?:and|or|not|in|is|defined|true|false|\d+)\b|\W`)
-)
-
-// rateConditions returns the reach of a use at an offset, inside the loop that defines the variable name. The result is
-// None if the conditions around the use select the host's own item, and Computed if they may skip some hosts or items,
-// as any condition may that does not test only a fact. alias is another name for the item, or "".
-func rateConditions(text string, offset int, name, alias string) Reach {
-	blocks := listBlocks(text, offset)
-	loop := findLoop(blocks, name)
-	if loop == nil || hasInlineIf(text, offset) {
-		return Computed
-	}
-	return loop.rate(blocks, alias)
-}
-
-// rate implements rateConditions for the loop b, and the blocks around a use.
-func (b *block) rate(blocks []block, alias string) Reach {
-	reach := Looped
-	isOfItem := func(w string) bool { return w == alias || slices.Contains(b.targets, w) }
-	for _, outer := range blocks {
-		for _, c := range outer.conditions {
-			switch isOwn, isEqual := b.comparesWithOwnKey(c.text); {
-			case isOwn && c.want == isEqual:
-				return None
-			case !isOwn && !testsOnlyFacts(c.text) && !testsItemIsDefined(c.text, isOfItem):
-				reach = Computed
-			}
-		}
-	}
-	return reach
-}
-
-// comparesWithOwnKey reports whether a condition compares the key of a loop with the host's name, and whether it does so by ==.
-func (b *block) comparesWithOwnKey(text string) (isOwn, isEqual bool) {
-	m := comparison().FindStringSubmatch(text)
-	if m == nil {
-		return false, false
-	}
-	isKey := func(operand string) bool { return operand == b.targets[0] || operand == b.targets[0]+".key" }
-	return isKey(m[1]) && ownKey().MatchString(m[3]) || isKey(m[3]) && ownKey().MatchString(m[1]), m[2] == "="
-}
-
-// testsOnlyFacts reports whether a condition reads nothing but facts.
-func testsOnlyFacts(text string) bool { return factOrLiteral().ReplaceAllString(text, "") == "" }
-
-// testsItemIsDefined reports whether a condition is `X is defined`, where X has a word that names the loop's item or key.
-func testsItemIsDefined(text string, isOfItem func(word string) bool) bool {
-	m := isDefined().FindStringSubmatch(text)
-	return m != nil && slices.ContainsFunc(word().FindAllString(m[1], -1), isOfItem)
-}
-
-func hasInlineIf(text string, offset int) bool {
-	return inlineIf().MatchString(text[strings.LastIndexByte(text[:offset], '{')+1:])
-}
-
-// rateForEach is like rateConditions for a use of each.value in the template of a `for_each`.
-func rateForEach(text string, offset int) Reach {
-	if hasInlineIf(text, offset) {
-		return Computed
-	}
-	loop := block{targets: []string{"each"}}
-	return loop.rate(listBlocks(text, offset), "")
-}
-
-var (
 	groupName = model.Pattern(`\b(?:inventory\.)?groups(?:\.(\w+)|\[["']([\w-]+)["']\])`)
 	// keepsItems matches the operators that keep the items of their operands, except for the host itself.
 	keepsItems = model.Pattern(`\|\s*difference\(\[inventory_hostname\]\)|\|\s*(?:sort|list|unique|union|dictsort)\b|` +
@@ -186,6 +116,6 @@ func parseLoopIndex(text string, offset int, index, indexed string) selector {
 	case rest != "" || s.groups == nil:
 		return selector{reach: Computed}
 	}
-	s.reach, s.loop = rateConditions(text, offset, index, ""), index
+	s.reach, s.loop = rateConditions(text, offset, index, indexed), index
 	return s
 }

@@ -18,7 +18,7 @@ type Reach int
 const (
 	None     Reach = iota // the use selects other entries, or reads only the keys
 	Whole                 // the use reads a map that contains the entry
-	Computed              // the use computes the key, or a condition selects among the items of a loop
+	Computed              // the use computes the key, or is in a loop under a condition
 	Looped                // the use reads the entry in a loop over the map, or over a group that has the host
 	Named                 // the use spells the key
 )
@@ -101,7 +101,7 @@ func (s selector) mayMatch(key Key) bool {
 // Find returns the uses of a variable in passages. In place of an alias or a loop, it returns the uses of the new name.
 func Find(name string, passages []outside.Passage) []Use {
 	s := search{passages: passages, isOpen: map[string]bool{}}
-	return s.findVariable(name)
+	return s.rateIncluded(s.findVariable(name))
 }
 
 type search struct {
@@ -177,7 +177,7 @@ func (at place) prepend(uses []Use, more ...selector) []Use {
 		outer := slices.Concat(at.selectors, more)
 		for i, s := range outer {
 			if s.reach == Looped && s.loop != "" && u.passage == at.passage { // the new name may be under more conditions
-				outer[i].reach = rateConditions(u.passage.Text, u.start, s.loop, at.alias)
+				outer[i].reach = rateConditions(u.passage.Text, u.start, s.loop, at.alias, word().FindString(at.Text))
 			}
 		}
 		u.selectors = append(outer, u.selectors...)

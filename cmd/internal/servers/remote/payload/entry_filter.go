@@ -241,10 +241,11 @@ func (f *entryFilter) refuse(set *entrySet) *entryRefusal {
 	}
 	return &entryRefusal{variable: path[0], Problem: model.Problem{
 		Pos: cmp.Or(use.Pos, model.Pos{File: filepath.Base(f.payload.Path)}),
-		Message: fmt.Sprintf("%s depends on what only %s knows, such as a declared fact, and may read %s; "+
+		Message: fmt.Sprintf("%s depends on a value that is available only on %s, such as a declared fact, and may read %s; "+
 			"that secret of another host is not sent to %[2]s, because no expression names that key",
 			describeUse(use), f.host.Name, named),
 		Suggestion: fmt.Sprintf("read only the host's own entry, %s; name each value that the host may get, as in %s; "+
+			"move the condition around a loop into the resource's when; "+
 			"or move each entry into the variables of its host, such as %s", variable+own+field, named, place),
 	}}
 }

@@ -39,6 +39,7 @@ func TestWhichEntriesOfOtherHostsAHostGets(t *testing.T) {
 		loop   = "{% for k in keys.values() %}{{ k.private }}{% endfor %}"
 	)
 	behindFact := func(text string) string { return "{% if host.stage == 'live' %}" + text + "{% endif %}" }
+	besideFact := func(text string) string { return behindFact("live") + text }
 	content := func(text string) string { return fmt.Sprintf("/out: {content: %q}", text) }
 	for _, c := range []struct {
 		name, resource, template string
@@ -73,13 +74,13 @@ func TestWhichEntriesOfOtherHostsAHostGets(t *testing.T) {
 				"{{ keys.values() | map(attribute='public') | join }}",
 		},
 		{
-			name: "a loop over two groups behind a fact", resource: now, hasFact: true, want: public,
-			template: behindFact("{% for h in groups.web | union(groups.db) if keys[h].public is defined %}{{ keys[h].public }}{% endfor %}"),
+			name: "a loop over two groups beside a fact", resource: now, hasFact: true, want: public,
+			template: besideFact("{% for h in groups.web | union(groups.db) if keys[h].public is defined %}{{ keys[h].public }}{% endfor %}"),
 		},
 		{name: "a lookup behind a fact", resource: now, template: behindFact("{{ lookup('vars', 'keys').db1 | b64encode }}"), hasFact: true, want: "db1 pubdb1"},
 		{name: "a variable has the key beside a fact", resource: content("${host.stage}${var.keys[var.peer].public}"), hasFact: true, want: "pubdb1"},
 		{
-			name: "a template of a loop behind a fact", hasFact: true, want: public, template: behindFact("{{ each.value.public }}"),
+			name: "a template of a loop beside a fact", hasFact: true, want: public, template: besideFact("{{ each.value.public }}"),
 			resource: `"/${each.key}": {for_each: "${var.keys}", jinja: late.j2}`,
 		},
 		{
@@ -90,12 +91,17 @@ func TestWhichEntriesOfOtherHostsAHostGets(t *testing.T) {
 		{name: "the map as a whole behind a fact", resource: late, template: behindFact("{{ keys | to_json }}"), hasFact: true, want: refusesEntry},
 		{name: "a loop over the public keys", resource: `"/${each.key}": {for_each: "${var.keys}", content: "${each.value.public}"}`, want: public},
 		{
-			name: "such a loop behind a fact", resource: late, hasFact: true, want: public,
-			template: behindFact("{% for k in keys.values() %}{{ k.public }}{% endfor %}"),
+			name: "such a loop beside a fact", resource: late, hasFact: true, want: public,
+			template: besideFact("{% for k in keys.values() %}{{ k.public }}{% endfor %}"),
+		},
+		{name: "a loop behind a fact", resource: now, template: behindFact(loop), hasFact: true, want: refusesEntry},
+		{
+			name: "the fact has moved into when", resource: now[:len(now)-1] + `, when: host.stage == "live"}`, hasFact: true, want: public,
+			template: "{% for k in keys.values() %}{{ k.public }}{% endfor %}",
 		},
 		{
 			name: "a loop over a group", resource: late, hasFact: true, want: "web2",
-			template: behindFact("{% for h in groups['web'] %}{{ keys[h].private }}{% endfor %}"),
+			template: besideFact("{% for h in groups['web'] %}{{ keys[h].private }}{% endfor %}"),
 		},
 		{name: "a role gets the map and reads the own entry", resource: content("") + "\n  - keyed: [a: {all: '${var.keys}', me: '${inventory.name}'}]", hasFact: true},
 	} {
