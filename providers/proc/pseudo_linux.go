@@ -26,6 +26,8 @@ const (
 
 // pseudoTerminal is the state of a command that runs on a pseudo-terminal. That terminal is the command's input, output and
 // controlling terminal, so even what the command writes to /dev/tty is redacted. settle relays the keys and the window size.
+// sudo with `use_pty` writes to /dev/tty, and less reads its keys there. In a pipeline a task shares settle's terminal
+// instead, because relaying the keys would take them from a pager.
 type pseudoTerminal struct {
 	*session
 	keyboard *keyboard
