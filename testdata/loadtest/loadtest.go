@@ -18,13 +18,14 @@ import (
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/resources"
+	"github.com/settle-cm/settle/resources/servers"
 )
 
 // Dir is the directory of each project. Its manifest is m.yaml.
 const Dir = "/srv"
 
 // newTable returns all resource types of settle.
-func newTable() resources.Table { return resources.NewTable(resources.World{}) }
+func newTable() resources.Table { return servers.NewTable(resources.World{}) }
 
 // Types returns the resource types that are written in Go.
 func Types() []model.Type { return newTable().Types }
