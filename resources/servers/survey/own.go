@@ -117,3 +117,5 @@ func (s *survey) listAddedLines(ctx context.Context, f *file) (added []*model.Re
 
 // isAdded reports whether l only adds a line, so that removing the line restores the packaged file.
 func isAdded(l textedit.Derived) bool { return l.Former == "" && !l.Absent }
+
+func isCaptured(pos model.Pos) bool { return path.Base(path.Dir(pos.File)) == "captured" }

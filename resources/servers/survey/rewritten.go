@@ -87,37 +87,3 @@ func (s *survey) isGitHome(dir string) bool {
 func (s *survey) isOfNamedGitAccount(name string) bool {
 	return slices.ContainsFunc(s.gitAccounts, func(u *passwd.User) bool { return keyFile(u) == name && s.isNamed("user#"+u.Name) })
 }
-
-func isCaptured(pos model.Pos) bool { return path.Base(path.Dir(pos.File)) == "captured" }
-
-// NoteRewritten wraps t so that a resource in captured/ gets a note if it declares files or ssh keys that certbot or a git
-// server manages. Projects captured by release 0.4 have such resources.
-func NoteRewritten(t model.Type) model.Type {
-	decode := t.Decode
-	t.Decode = func(b *model.Body) model.Spec {
-		spec := decode(b)
-		if b.Off || !isCaptured(b.Pos) {
-			return spec
-		}
-		if message, step := explainRewritten(b); message != "" {
-			b.Warn("", message, step+": see settle help capture-reference")
-			b.Warnings[len(b.Warnings)-1].Note = true
-		}
-		return spec
-	}
-	return t
-}
-
-func explainRewritten(b *model.Body) (message, step string) {
-	switch b.Type {
-	case "file":
-		if certbotState().MatchString(b.Name) && (b.Has("source") || b.Has("target")) {
-			return "certbot manages this file, so an apply can take a renewal back", "delete the resource"
-		}
-	case "user":
-		if b.Name != "root" && areManaged(b.Texts("ssh_keys")) {
-			return "a git server manages these keys, so an apply puts revoked keys back", "delete ssh_keys"
-		}
-	}
-	return "", ""
-}

@@ -44,10 +44,4 @@ func TestCaptureAged(t *testing.T) {
 	m.expect(`touch /etc/relay/new; mkdir /tmp/named; cd /tmp/named; export SETTLE_STATE_DIR=/tmp/named-state
 		settle capture user#forge /etc/letsencrypt/renewal; settle capture`, 0,
 		`authorized_keys +a git server.*\n(.*\n)*  files/etc/letsencrypt/renewal/shop.conf`, `^\+ file#/etc/relay/generated`)
-
-	m.expect(`cat >captured/old.yaml <<END
-- file: [/etc/letsencrypt/live/shop/cert.pem: {ensure: link, target: ../../archive/shop/cert1.pem}]
-- user: [forge: {system: true, ssh_keys: ['$(cat /srv/forge/.ssh/authorized_keys)']}]
-END
-		echo 'include: captured/old.yaml' >old.yaml; settle plan --strict old.yaml`, 0, "note: .*cert.pem: certbot manages", "note: .*user#forge: a git server")
 }
