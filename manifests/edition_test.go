@@ -15,7 +15,7 @@ func TestTheKeysEditionAndHoldHaveOneValue(t *testing.T) {
 		{name: "no key"},
 		{name: "3 everywhere", main: "edition: 3", included: "edition: 3", ofType: "edition: 3"},
 		{name: "3 only in an included file", included: "edition: 3"},
-		{name: "2 in a type", ofType: "edition: 2"},
+		{name: "2 in a type", ofType: "edition: 2", want: "type.yaml:1:10: edition 2 " + step},
 		{name: "1", main: "edition: 1", want: ":1:10: edition 1 " + step},
 		{name: "2", main: "edition: 2", want: ":1:10: edition 2 " + step},
 		{name: "2 in an included file", included: "edition: 2", want: "part.yaml:1:10: edition 2 " + step},
