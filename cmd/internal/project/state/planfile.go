@@ -48,12 +48,12 @@ func DecodePlan(path string, text []byte) (*model.SavedPlan, *exit.Refusal) {
 	return &saved, nil
 }
 
-var tooOldVersion = model.Pattern(`^0\.([1-9]|10)\.`)
+var tooOldVersion = model.Pattern(`^v?0\.([1-9]|1[01])\.`)
 
-// CheckPlanVersion refuses a plan that settle 0.10 or earlier saved, because the digests of its diffs cannot be compared.
+// CheckPlanVersion refuses a plan that settle 0.11 or earlier saved, because those releases planned by other rules.
 func CheckPlanVersion(path, savedBy string) *exit.Refusal {
 	if tooOldVersion().MatchString(savedBy) {
-		return RefuseStale(path, "it was saved by settle "+savedBy+", and this version applies only plans of 0.11 or later")
+		return RefuseStale(path, "it was saved by settle "+savedBy+", and this version applies only plans of 0.12 or later")
 	}
 	return nil
 }

@@ -9,14 +9,11 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// hasValidPlans reports whether the release is 0.11 or later.
-func (s site) hasValidPlans() bool { return s.has("holds") }
-
 // eachReleaseWithValidPlans is eachRelease for the releases whose saved plans can be applied.
 func eachReleaseWithValidPlans(t *testing.T, test func(s site)) {
 	t.Helper()
 	eachRelease(t, func(s site) {
-		if !s.hasValidPlans() {
+		if !s.hasPresentRules() {
 			s.Skip("the saved plans of this release are out of date")
 		}
 		test(s)
@@ -25,7 +22,7 @@ func eachReleaseWithValidPlans(t *testing.T, test func(s site)) {
 
 func TestASavedPlanOfAnOldReleaseIsOutOfDate(t *testing.T) {
 	eachRelease(t, func(s site) {
-		if s.hasValidPlans() {
+		if s.hasPresentRules() {
 			s.Skip("the saved plans of this release are valid")
 		}
 		settle := s.installStandIn()
@@ -52,12 +49,13 @@ func TestASavedPlanIsApplied(t *testing.T) {
 
 // The manifest lacks the key edition, and the recorded plan was reviewed under the previous rules.
 func TestOnlyANewSavedPlanEndsTheStop(t *testing.T) {
-	eachReleaseWithValidPlans(t, func(s site) {
+	eachReleaseWith(t, "holds", func(s site) { // recorded since 0.11
 		if s.hasPresentRules() {
 			s.Skip("the state of this release causes no stop")
 		}
-		if out := s.run(69, "settle apply --plan created.json"); !strings.Contains(out, stopMessage) || !s.has("created/second.conf") {
-			s.Errorf("it is refused for another cause, or too late:\n%s", out)
+		s.run(69, "settle apply --plan created.json")
+		if out := s.run(69, "settle apply created/settle.yaml"); !strings.Contains(out, stopMessage) || !s.has("created/second.conf") {
+			s.Errorf("the recorded plan has ended the stop, or was applied:\n%s", out)
 		}
 		s.run(0, "settle plan created/settle.yaml --out created.json && settle apply --plan created.json")
 		s.wantOutput("cd created; ls; cat private.conf ../created.log", "current\nprivate.conf\nsettle.yaml\nthird\npassword=hidden\nkept=1\nadded=1\nreloaded\nreloaded\n")
@@ -65,10 +63,7 @@ func TestOnlyANewSavedPlanEndsTheStop(t *testing.T) {
 }
 
 func TestASavedPlanOfAManifestWithoutEditionIsApplied(t *testing.T) {
-	eachRelease(t, func(s site) {
-		if !s.hasPresentRules() {
-			s.Skip("the state of this release causes the stop")
-		}
+	eachReleaseWithValidPlans(t, func(s site) {
 		s.run(0, "settle apply --plan created.json")
 		s.wantOutput("ls created", "current\nprivate.conf\nsettle.yaml\nthird\n")
 	})
