@@ -1,9 +1,11 @@
 package contract
 
 import (
-	"encoding/json"
+	"bytes"
+	"encoding/json/jsontext"
+	"errors"
 	"fmt"
-	"slices"
+	"io"
 	"strconv"
 	"strings"
 	"unicode/utf16"
@@ -54,49 +56,43 @@ type field struct {
 	node
 }
 
-// reader reads JSON more strictly than encoding/json: a key given twice is told,
-// broken text is refused and not mended, and so is whatever stands around the
-// one value.
+// reader builds nodes from the tokens of jsontext. It collects keys that are given twice
+// instead of refusing them, because they do not matter inside an unknown key.
 type reader struct {
-	data  []byte
-	at    int
-	depth int
-	count int       // values so far
-	twice []Problem // keys given twice
+	tokens *jsontext.Decoder
+	data   []byte
+	count  int       // values so far
+	twice  []Problem // keys given twice
 
 	redact func(text string) string // nil: nothing to redact
 }
 
 // read reads exactly one JSON object (or null, which is the empty one).
 func read(data []byte, redact func(string) string) (node, []Problem, error) {
-	r := &reader{data: data, redact: redact}
+	// jsontext refuses this too, but an excerpt could then show a secret in another encoding.
 	if at := invalid(data); at >= 0 {
 		return node{}, nil, fmt.Errorf("the reply is not UTF-8: byte %d is %#02x", at, data[at])
 	}
-	r.space()
-	switch c := r.peek(); {
-	case c == '{', r.word("null"):
-	case c == '[', c == '"', c == '-', '0' <= c && c <= '9', r.word("true"), r.word("false"):
-		if n, err := r.value(nil); err == nil {
-			return node{}, nil, fmt.Errorf("the reply is not an object but %s: %s", n.shape, r.begins(0))
-		}
-		r.at = 0
-		fallthrough
-	default:
-		return node{}, nil, fmt.Errorf("the reply is not exactly one JSON object: it begins with %s; standard output is for the reply alone, a log belongs on standard error", r.begins(0))
-	}
+	r := &reader{tokens: jsontext.NewDecoder(bytes.NewReader(data), jsontext.AllowDuplicateNames(true)), data: data, redact: redact}
+	isObject := r.tokens.PeekKind() == jsontext.KindBeginObject
 	n, err := r.value(nil)
+	end := int(r.tokens.InputOffset())
+	rest := bytes.TrimLeft(data[end:], " \t\r\n")
+	switch next := len(data) - len(rest); {
+	case !isObject && (err != nil || len(rest) > 0):
+		err = fmt.Errorf("the reply is not exactly one JSON object: it begins with %s; standard output is for the reply alone, a log belongs on standard error", r.begins(0))
+	case !isObject && n.shape != null:
+		err = fmt.Errorf("the reply is not an object but %s: %s", n.shape, r.begins(0))
+	case err != nil, len(rest) == 0:
+	case rest[0] == '{' || rest[0] == '[':
+		err = fmt.Errorf("the reply is more than one JSON object: another value begins at byte %d: %s", next, r.begins(next))
+	default:
+		err = fmt.Errorf("the reply does not end with its JSON object: after byte %d comes %s", end, r.begins(next))
+	}
 	if err != nil {
 		return node{}, nil, err
 	}
-	end := r.at
-	if r.space(); r.at == len(data) {
-		return n, r.twice, nil
-	}
-	if c := r.peek(); c == '{' || c == '[' {
-		return node{}, nil, fmt.Errorf("the reply is more than one JSON object: another value begins at byte %d: %s", r.at, r.begins(r.at))
-	}
-	return node{}, nil, fmt.Errorf("the reply does not end with its JSON object: after byte %d comes %s", end, r.begins(r.at))
+	return n, r.twice, nil
 }
 
 // invalid returns where the first byte stands that is not UTF-8, or -1.
@@ -148,221 +144,84 @@ func decodeUnicode(text string) string {
 	})
 }
 
-// space skips white space.
-func (r *reader) space() {
-	for r.at < len(r.data) && strings.IndexByte(" \t\r\n", r.data[r.at]) >= 0 {
-		r.at++
+// next reads one token. at is the place that a syntax error names.
+func (r *reader) next(at *place) (jsontext.Token, error) {
+	token, err := r.tokens.ReadToken()
+	wrong, isWrong := errors.AsType[*jsontext.SyntacticError](err)
+	switch {
+	case !isWrong:
+		return token, err
+	case errors.Is(err, io.ErrUnexpectedEOF):
+		return token, fmt.Errorf("the reply ends in the middle of the JSON object, after %d bytes, in %s", len(r.data), at)
 	}
-}
-
-// peek returns the next byte, 0 at the end: no JSON begins with one.
-func (r *reader) peek() byte {
-	if r.at < len(r.data) {
-		return r.data[r.at]
+	cause, excerpt := wrong.Err.Error(), r.begins(int(wrong.ByteOffset))
+	if strings.Contains(excerpt, "***") { // the cause quotes the start of the excerpt, without redaction
+		cause = "syntax error"
 	}
-	return 0
+	return token, fmt.Errorf("the reply is not JSON: %s: %s, at byte %d, got %s", at, cause, wrong.ByteOffset, excerpt)
 }
 
-// word reports whether a word such as null comes next. It does not move on.
-func (r *reader) word(w string) bool {
-	return strings.HasPrefix(string(r.data[r.at:min(len(r.data), r.at+len(w))]), w)
-}
-
-// wrong returns an error that names the expected value at the reader's position.
-func (r *reader) wrong(at *place, expected string) error {
-	if r.at >= len(r.data) {
-		return fmt.Errorf("the reply ends in the middle of the JSON object, after %d bytes, in %s", len(r.data), at)
-	}
-	return fmt.Errorf("the reply is not JSON: %s: expected %s at byte %d, got %s", at, expected, r.at, r.begins(r.at))
-}
-
-// value reads one value. Each reader of a part leaves the position behind it, or at the
-// byte that is wrong.
+// value reads one value.
 func (r *reader) value(at *place) (node, error) {
-	if r.depth++; r.depth > maxDepth {
+	if r.tokens.StackDepth() >= maxDepth {
 		return node{}, fmt.Errorf("the reply is nested more than %d deep", maxDepth)
 	}
-	defer func() { r.depth-- }()
 	if r.count++; r.count > maxValues {
 		return node{}, fmt.Errorf("the reply holds more than %d values", maxValues)
 	}
-	r.space()
-	switch c := r.peek(); {
-	case c == '{':
+	token, err := r.next(at)
+	switch token.Kind() {
+	case jsontext.KindBeginObject:
 		return r.object(at)
-	case c == '[':
+	case jsontext.KindBeginArray:
 		return r.array(at)
-	case c == '"':
-		s, err := r.string(at)
-		return node{shape: text, text: s}, err
-	case c == '-', '0' <= c && c <= '9':
-		return r.number(at)
+	case jsontext.KindString:
+		return node{shape: text, text: token.String()}, nil
+	case jsontext.KindNumber:
+		return node{shape: number, text: token.String()}, nil
+	case jsontext.KindTrue, jsontext.KindFalse:
+		return node{shape: boolean, truth: token.Bool()}, nil
 	}
-	next := string(r.data[r.at:min(len(r.data), r.at+len("false"))])
-	for i, w := range []string{"null", "true", "false"} {
-		switch {
-		case strings.HasPrefix(next, w):
-			r.at += len(w)
-			return []node{{}, {shape: boolean, truth: true}, {shape: boolean}}[i], nil
-		case next != "" && strings.HasPrefix(w, next):
-			r.at = len(r.data) // the rest of the word is missing
-		}
-	}
-	return node{}, r.wrong(at, "a value")
+	return node{}, err // null, or no token
 }
 
-// object reads an object. It keeps keys that are given twice and notes them: whether they
-// matter depends on the contract, which the reader does not know.
+// object reads an object, after its opening brace.
 func (r *reader) object(at *place) (node, error) {
 	n := node{shape: object}
 	seen := map[string]bool{}
-	for r.at++; ; r.at++ {
-		r.space()
-		if r.peek() == '}' && len(n.fields) == 0 {
-			break
-		}
-		if r.peek() != '"' {
-			return n, r.wrong(at, "a key in double quotes")
-		}
-		key, err := r.string(at)
-		if err != nil {
+	for {
+		token, err := r.next(at)
+		if err != nil || token.Kind() == jsontext.KindEndObject {
 			return n, err
 		}
+		key := token.String()
 		inner := &place{up: at, key: key}
 		if seen[key] && len(r.twice) < maxTwice {
 			r.twice = append(r.twice, Problem{inner.String(), model.Advice{Message: "is given twice"}})
 		}
 		seen[key] = true
-		if r.space(); r.peek() != ':' {
-			return n, r.wrong(inner, "a colon")
-		}
-		r.at++
 		v, err := r.value(inner)
 		if err != nil {
 			return n, err
 		}
 		n.fields = append(n.fields, field{key, v})
-		if r.space(); r.peek() != ',' {
-			break
-		}
 	}
-	if r.peek() != '}' {
-		return n, r.wrong(at, "a comma or a closing brace")
-	}
-	r.at++
-	return n, nil
 }
 
-// array reads a list, from its bracket on.
+// array reads a list, after its opening bracket.
 func (r *reader) array(at *place) (node, error) {
 	n := node{shape: array}
-	for r.at++; ; r.at++ {
-		r.space()
-		if r.peek() == ']' && len(n.items) == 0 {
-			break
+	for {
+		if kind := r.tokens.PeekKind(); kind == jsontext.KindEndArray || kind == jsontext.KindInvalid {
+			_, err := r.next(at)
+			return n, err
 		}
 		v, err := r.value(&place{up: at, index: len(n.items), item: true})
 		if err != nil {
 			return n, err
 		}
 		n.items = append(n.items, v)
-		if r.space(); r.peek() != ',' {
-			break
-		}
 	}
-	if r.peek() != ']' {
-		return n, r.wrong(at, "a comma or a closing bracket")
-	}
-	r.at++
-	return n, nil
-}
-
-// number takes what the grammar of JSON calls a number.
-func (r *reader) number(at *place) (node, error) {
-	rest := r.data[r.at:]
-	end := slices.IndexFunc(rest, func(c byte) bool { return !strings.ContainsRune("0123456789+-.eE", rune(c)) })
-	if end < 0 {
-		end = len(rest)
-	}
-	digits := rest[:end]
-	if !json.Valid(digits) {
-		if end == len(rest) { // the rest of the number is missing
-			r.at = len(r.data)
-		}
-		return node{}, r.wrong(at, "a number")
-	}
-	r.at += end
-	return node{shape: number, text: string(digits)}, nil
-}
-
-// string takes a string literal, from its opening quote on.
-func (r *reader) string(at *place) (string, error) {
-	r.at++
-	rest := r.data[r.at:]
-	if end := slices.IndexFunc(rest, func(c byte) bool { return c == '"' || c == '\\' || c < ' ' }); end >= 0 && rest[end] == '"' {
-		r.at += end + 1
-		return string(rest[:end]), nil
-	}
-	var out []byte
-	for r.at < len(r.data) {
-		c := r.data[r.at]
-		switch {
-		case c == '"':
-			r.at++
-			return string(out), nil
-		case c < ' ':
-			return "", r.wrong(at, "a control character to be escaped")
-		case c == '\\':
-			s, err := r.escape(at)
-			if err != nil {
-				return "", err
-			}
-			out = append(out, s...)
-		default:
-			out = append(out, c)
-			r.at++
-		}
-	}
-	return "", r.wrong(at, "")
-}
-
-// escape takes one escape sequence, or the two that make one character.
-func (r *reader) escape(at *place) (string, error) {
-	if r.at+1 >= len(r.data) {
-		r.at = len(r.data)
-		return "", r.wrong(at, "")
-	}
-	c := r.data[r.at+1]
-	if at := strings.IndexByte(`"\/bfnrt`, c); at >= 0 {
-		r.at += 2
-		return "\"\\/\b\f\n\r\t"[at : at+1], nil
-	}
-	if c == 'u' && r.at+6 > len(r.data) {
-		r.at = len(r.data)
-	}
-	high, ok := r.hex(r.at)
-	if !ok {
-		return "", r.wrong(at, "an escape sequence")
-	}
-	if !utf16.IsSurrogate(high) {
-		r.at += 6
-		return string(high), nil
-	}
-	low, ok := r.hex(r.at + 6)
-	if c := utf16.DecodeRune(high, low); ok && c != utf8.RuneError {
-		r.at += 12
-		return string(c), nil
-	}
-	return "", r.wrong(at, "both halves of a surrogate pair")
-}
-
-// hex reads \uXXXX at an offset.
-func (r *reader) hex(at int) (rune, bool) {
-	if at+6 > len(r.data) || r.data[at] != '\\' || r.data[at+1] != 'u' {
-		return 0, false
-	}
-	n, err := strconv.ParseUint(string(r.data[at+2:at+6]), 16, 32)
-	return rune(n), err == nil
 }
 
 // place is where a value stands; its text is made only when there is something to say.

@@ -17,6 +17,7 @@ func TestRead(t *testing.T) {
 		{"a number", `12`, "the reply is not an object but a number: \"12\""},
 		{"true", `true`, "the reply is not an object but a boolean: \"true\""},
 		{"a log line before", "Loading CA...\n{}", `the reply is not exactly one JSON object: it begins with "Loading CA...\n{}"; standard output is for the reply alone, a log belongs on standard error`},
+		{"a log line with a date", "2027-01-09 up\n{}", `the reply is not exactly one JSON object: it begins with "2027-01-09 up\n{}"; standard output is for the reply alone, a log belongs on standard error`},
 		{"a byte order mark", "\ufeff{}", `the reply is not exactly one JSON object: it begins with "\ufeff{}"; standard output is for the reply alone, a log belongs on standard error`},
 		{"only white space", " \n ", `the reply is not exactly one JSON object: it begins with " \n "; standard output is for the reply alone, a log belongs on standard error`},
 		{"something after", `{"a":1} garbage`, `the reply does not end with its JSON object: after byte 7 comes "garbage"`},
@@ -28,14 +29,14 @@ func TestRead(t *testing.T) {
 		{"truncated in a number", `{"a": -`, "the reply ends in the middle of the JSON object, after 7 bytes, in $.a"},
 		{"truncated after a comma", `{"a": 1,`, "the reply ends in the middle of the JSON object, after 8 bytes, in $"},
 		{"truncated in an array", `{"a": [1`, "the reply ends in the middle of the JSON object, after 8 bytes, in $.a"},
-		{"a comma too many", `{"a": 1,}`, `the reply is not JSON: $: expected a key in double quotes at byte 8, got "}"`},
-		{"a comma too few", `{"a": 1 "b": 2}`, `the reply is not JSON: $: expected a comma or a closing brace at byte 8, got "\"b\": 2}"`},
-		{"single quotes", `{'a': 1}`, `the reply is not JSON: $: expected a key in double quotes at byte 1, got "'a': 1}"`},
-		{"Python's repr", `{"a": True}`, `the reply is not JSON: $.a: expected a value at byte 6, got "True}"`},
-		{"a leading zero", `{"a": 012}`, `the reply is not JSON: $.a: expected a number at byte 6, got "012}"`},
-		{"a raw line break", "{\"a\": \"x\ny\"}", `the reply is not JSON: $.a: expected a control character to be escaped at byte 8, got "\ny\"}"`},
-		{"an unknown escape", `{"a": "\x41"}`, `the reply is not JSON: $.a: expected an escape sequence at byte 7, got "\\x41\"}"`},
-		{"half a surrogate pair", `{"a": "\ud834x"}`, `the reply is not JSON: $.a: expected both halves of a surrogate pair at byte 7, got "\\ud834x\"}"`},
+		{"a comma too many", `{"a": 1,}`, `the reply is not JSON: $: invalid character ',' at start of value, at byte 7, got ",}"`},
+		{"a comma too few", `{"a": 1 "b": 2}`, `the reply is not JSON: $: invalid character '"' after object value (expecting ',' or '}'), at byte 8, got "\"b\": 2}"`},
+		{"single quotes", `{'a': 1}`, `the reply is not JSON: $: invalid character '\'' at start of value, at byte 1, got "'a': 1}"`},
+		{"Python's repr", `{"a": True}`, `the reply is not JSON: $.a: invalid character 'T' at start of value, at byte 6, got "True}"`},
+		{"a leading zero", `{"a": 012}`, `the reply is not JSON: $: invalid character '1' after object value (expecting ',' or '}'), at byte 7, got "12}"`},
+		{"a raw line break", "{\"a\": \"x\ny\"}", `the reply is not JSON: $.a: invalid character '\n' in string (expecting non-control character), at byte 8, got "\ny\"}"`},
+		{"an unknown escape", `{"a": "\x41"}`, "the reply is not JSON: $.a: invalid escape sequence `\\x` in string, " + `at byte 7, got "\\x41\"}"`},
+		{"half a surrogate pair", `{"a": "\ud834x"}`, "the reply is not JSON: $.a: invalid surrogate pair `\\ud834x\"}` in string, " + `at byte 7, got "\\ud834x\"}"`},
 		{"bytes that are not UTF-8", "{\"a\": \"\xe9\"}", "the reply is not UTF-8: byte 7 is 0xe9"},
 		{"too deep", strings.Repeat(`{"a":`, 200), "the reply is nested more than 100 deep"},
 		{"too many values", `{"a": [` + strings.Repeat("0,", maxValues) + "0]}", "the reply holds more than 1048576 values"},
@@ -51,6 +52,20 @@ func TestRead(t *testing.T) {
 				t.Errorf("error:\n got %s\nwant %s", got, tt.err)
 			}
 		})
+	}
+}
+
+// The messages of jsontext quote the offending character or escape sequence, which may be a part of a secret.
+func TestSyntaxErrorQuotesNoPartOfASecret(t *testing.T) {
+	redact := strings.NewReplacer("Zunter2", "***", `pa\uZZ77`, "***").Replace
+	for in, want := range map[string]string{
+		`{"a": Zunter2}`:         `$.a: syntax error, at byte 6, got "***}"`,
+		`{"a": "pa\uZZ77"}`:      `$.a: syntax error, at byte 9, got "***"`,
+		`{"a": "\ud834Zunter2"}`: `$.a: syntax error, at byte 7, got "\ufffd***\"}"`,
+	} {
+		if _, _, err := read([]byte(in), redact); errorText(err) != "the reply is not JSON: "+want {
+			t.Errorf("%s: got %v, want %s", in, err, want)
+		}
 	}
 }
 
