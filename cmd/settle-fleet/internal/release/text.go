@@ -3,6 +3,7 @@ package release
 import (
 	"bytes"
 	"encoding/json"
+	"encoding/json/jsontext"
 	"errors"
 	"fmt"
 	"slices"
@@ -62,18 +63,18 @@ func decode(text []byte, into any, schema string) error {
 
 // findRepeatedKey returns a key that a JSON object has twice, "" for none. encoding/json takes the
 // last one, whatever its case is, and the person who signed the text may have read the first.
+// The check that jsontext has built in would miss a key in another case.
 func findRepeatedKey(text []byte) string {
-	decoder := json.NewDecoder(bytes.NewReader(text))
-	_, err := decoder.Token() // the brace
+	decoder := jsontext.NewDecoder(bytes.NewReader(text), jsontext.AllowDuplicateNames(true), jsontext.AllowInvalidUTF8(true))
+	_, err := decoder.ReadToken() // the brace
 	var seen []string
-	for err == nil && decoder.More() {
-		token, _ := decoder.Token()
-		key := fmt.Sprint(token)
+	for ; err == nil && decoder.PeekKind() == jsontext.KindString; err = decoder.SkipValue() {
+		token, _ := decoder.ReadToken() // decode has validated the text
+		key := token.String()
 		if slices.ContainsFunc(seen, func(other string) bool { return strings.EqualFold(key, other) }) {
 			return key
 		}
 		seen = append(seen, key)
-		err = decoder.Decode(new(json.RawMessage))
 	}
 	return ""
 }
