@@ -17,19 +17,12 @@ func TestAReleaseWaitsForOlderMachines(t *testing.T) {
 	const publish = "publish site --name web --sign key"
 	w.round("web1")
 
-	report("0.3.0")
-	w.says(publish, exitInvalid, "the manifest needs settle >=0.4, and these machines report an older version: web2 (0.3.0); upgrade")
+	report("0.11.0")
+	w.says(publish, exitInvalid, "the release needs settle >=0.12, and these machines report an older version: web2 (0.11.0); upgrade settle")
+	w.says("machines", 0, "web@1 needs settle >=0.12, and this is settle 0.11.0: update settle first")
 	w.says("publish site --name other --sign key", 0, "published other@1")
 
-	report("0.11.0")
-	w.write("site/settle.yaml", siteManifest)
-	w.says(publish, exitInvalid, "without edition needs settle >=0.12, and these machines report an older version: web2 (0.11.0); write edition: 3")
-	w.write("site/settle.yaml", "edition: 3\n"+siteManifest)
-	w.says(publish, 0, "published web@2")
-	w.says("releases web -o json", 0, "=0.4")
-
 	report("0.12.0-dev")
-	w.write("site/settle.yaml", siteManifest)
-	w.says(publish, 0, "published web@3")
+	w.says(publish, 0, "published web@2")
 	w.says("releases web -o json", 0, "=0.12")
 }

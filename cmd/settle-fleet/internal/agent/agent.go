@@ -276,14 +276,12 @@ func (a *Agent) prepare(ctx context.Context, src source.Source, c *machine.Candi
 
 // check asks settle whether it accepts an unpacked bundle.
 func (a *Agent) check(ctx context.Context, dir string, r *release.Release) error {
-	if r.Settle != "" {
-		version, err := a.Settle.Version(ctx)
-		if err != nil {
-			return err
-		}
-		if !release.SatisfiesSettle(version, r.Settle) {
-			return fmt.Errorf("%s needs settle %s, and this is settle %s: update settle first", r, r.Settle, version)
-		}
+	version, err := a.Settle.Version(ctx)
+	if err != nil {
+		return err
+	}
+	if needed := r.NeededSettle(); !release.SatisfiesSettle(version, needed) {
+		return fmt.Errorf("%s needs settle %s, and this is settle %s: update settle first", r, needed, version)
 	}
 	m, err := a.manifest(dir)
 	if err != nil {

@@ -13,6 +13,7 @@ import (
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/runner"
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/spool"
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/status"
+	"github.com/settle-cm/settle/model"
 )
 
 // apply has settle apply, or plan, the release in force and puts the end into
@@ -111,7 +112,7 @@ func (a *Agent) note(s *status.Release, code int, report *runner.Report) {
 		a.settle = report.Version
 		s.Run.ID, s.Run.Started, s.Run.Summary = report.Run, report.Started, counted(report.Summary)
 		s.Why, s.Run.IsOnlyUnmet = shorten(report.Error), report.IsOnlyUnmet() && a.Config.Mode == "apply"
-		if s.State == status.Later && report.IsPaused() {
+		if s.State == status.Later && model.HasCause(report.Causes, model.CausePaused) {
 			s.State = status.Paused
 		}
 		all := failures(report)

@@ -127,11 +127,6 @@ func SpreadOf(r status.Request, machine string) time.Duration {
 	return Splay(machine, min(spread, time.Hour))
 }
 
-func (a *Agent) knowsAgain(ctx context.Context) bool {
-	version, _ := a.Settle.Version(ctx) // the round reports a settle that does not start
-	return release.SatisfiesSettle(version, runner.KnowsAgain)
-}
-
 // Do runs or plans as requested and tells the end in the status. It returns the exit code of
 // the run, and ExitLater after a plan, which applies nothing.
 func (a *Agent) Do(ctx context.Context, r status.Request) int {
@@ -139,7 +134,7 @@ func (a *Agent) Do(ctx context.Context, r status.Request) int {
 		a.planNow(ctx, r)
 		return runner.ExitLater
 	}
-	a.asked, a.again = &status.Asked{ID: r.ID, Op: r.Op}, r.LiftHold && a.Config.Mode == "apply" && a.knowsAgain(ctx)
+	a.asked, a.again = &status.Asked{ID: r.ID, Op: r.Op}, r.LiftHold && a.Config.Mode == "apply"
 	defer func() { a.again = false }()
 	return a.Round(ctx)
 }

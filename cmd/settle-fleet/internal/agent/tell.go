@@ -16,6 +16,7 @@ import (
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/runner"
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/spool"
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/status"
+	"github.com/settle-cm/settle/model"
 )
 
 // Headers of a report on the bus.
@@ -345,7 +346,7 @@ func (t *teller) report(ctx context.Context, run string) (text []byte, going boo
 	if err != nil {
 		return nil, false, fmt.Errorf("run %s: %w", run, err)
 	}
-	return text, report.IsRunning(), nil
+	return text, model.HasCause(report.Causes, model.CauseRunning), nil
 }
 
 // OtherInstances returns the instances that told last under the name of an

@@ -105,6 +105,17 @@ func CheckMinimum(text string) error {
 	return nil
 }
 
+// MinimumSettle is the oldest settle that the fleet supports. An older settle applies a manifest by other rules.
+const MinimumSettle = ">=0.12"
+
+// NeededSettle returns r.Settle, or MinimumSettle if that is higher.
+func (r *Release) NeededSettle() string {
+	if SatisfiesSettle(strings.TrimPrefix(r.Settle, ">="), MinimumSettle) {
+		return r.Settle
+	}
+	return MinimumSettle
+}
+
 // SatisfiesSettle reports whether a version of settle is at least a minimum such as >=0.3. What
 // follows the numbers of the version, such as -rc1, does not count.
 func SatisfiesSettle(version, minimum string) bool {

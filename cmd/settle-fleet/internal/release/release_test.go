@@ -238,6 +238,15 @@ func TestSelector(t *testing.T) {
 	}
 }
 
+func TestNeededSettle(t *testing.T) {
+	t.Parallel()
+	for written, want := range map[string]string{"": ">=0.12", ">=0.4": ">=0.12", ">=0.12.1": ">=0.12.1", ">=1": ">=1"} {
+		if got := (&Release{Settle: written}).NeededSettle(); got != want {
+			t.Errorf("a release with %q needs %s, want %s", written, got, want)
+		}
+	}
+}
+
 func TestSatisfiesSettle(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {

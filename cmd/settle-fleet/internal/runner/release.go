@@ -14,7 +14,7 @@ import (
 const filesCommand = "__ssh"
 
 // Environ returns environment variables that pass the machine's name and groups to settle, which then ignores the
-// manifest's `hosts`. They are not flags, because older settle versions would reject unknown flags.
+// manifest's `hosts`.
 func (m Manifest) Environ() []string {
 	return []string{"SETTLE_FLEET_MACHINE=" + cmp.Or(m.Machine, "machine"), "SETTLE_FLEET_GROUPS=" + strings.Join(m.Groups, ",")}
 }
@@ -30,7 +30,7 @@ func (s *Settle) on(m Manifest) *Settle {
 }
 
 // ListFiles runs settle to list the files that a manifest needs. Each variant is one list of values files. ok is false if
-// that fails, as with settle before 0.3; the release then consists of its directory.
+// that fails; the release then consists of its directory.
 func (s *Settle) ListFiles(ctx context.Context, m Manifest, variants [][]string) (listing bundle.Listing, ok bool) {
 	args := []string{filesCommand, "files", m.Path}
 	for _, files := range variants {

@@ -6,9 +6,6 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// KnowsAgain is the version constraint for a settle that supports apply --again.
-const KnowsAgain = ">=0.4"
-
 // Undo describes a run that settle rolled back.
 type Undo struct {
 	Worse  []string       `json:"worse"`
