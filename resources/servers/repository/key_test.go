@@ -37,6 +37,7 @@ func TestEveryFormOfAKeyGivesOneKeyring(t *testing.T) {
 	for name, text := range map[string]string{
 		"binary":           read(t, "rsa.gpg"),
 		"from Windows":     "\ufeff" + strings.ReplaceAll(clean, "\n", "\r\n"),
+		"in UTF-16":        "\xff\xfe" + strings.Join(strings.Split(clean, ""), "\x00") + "\x00",
 		"indented":         strings.ReplaceAll(clean, "\n", " \n    "),
 		"with text around": "pub 2048R vendor\n\n" + strings.Replace(clean, "\n", "\nVersion: GnuPG v1\n", 1) + "the end",
 		"without its CRC":  clean[:strings.LastIndex(clean, "\n=")] + "\n" + armorEnd,
@@ -58,7 +59,7 @@ func TestAWrongKeyIsRefused(t *testing.T) {
 		{rsa[:len(rsa)/2], "damaged"},
 		{binary[:len(binary)-1], "damaged"},
 		{rsa[:100] + rsa[104:108] + rsa[100:104] + rsa[108:], "damaged"},
-		{"\xff\xfe-\x00", "UTF-16"},
+		{"\xff\xfe-\x00-", "damaged"},
 		{"\x95" + binary[1:], "secret key"},
 		{strings.ReplaceAll(rsa, "PUBLIC", "PRIVATE"), "secret key"},
 	} {

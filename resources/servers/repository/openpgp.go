@@ -10,6 +10,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/settle-cm/settle/model"
 )
 
 // This file parses OpenPGP key files (RFC 9580) and computes fingerprints, because minimal servers have no gpg. Signatures
@@ -74,10 +76,8 @@ func parseKeys(content []byte) (keys []publicKey, err error) {
 
 // dearmor decodes all ASCII-armored blocks in content. Binary content is returned unchanged.
 func dearmor(content []byte) ([]byte, error) {
-	text := strings.TrimPrefix(string(content), "\ufeff")
+	text := model.DecodeText(string(content))
 	switch {
-	case strings.HasPrefix(text, "\xff\xfe") || strings.HasPrefix(text, "\xfe\xff"):
-		return nil, errors.New("it is UTF-16: save it as UTF-8")
 	case len(content) > 12 && bytes.Equal(content[8:12], []byte("KBXf")):
 		return nil, errors.New("it is a keybox of gpg: export the key with gpg --export")
 	case len(text) > 0 && text[0]&0x80 != 0:

@@ -95,7 +95,7 @@ func (e *Editor) readValue(ctx context.Context, name string) (string, error) {
 		return e.askValue(ctx, name)
 	}
 	data, err := argfiles.ReadFile(ctx, "-", e.In)
-	text := strings.TrimPrefix(string(data), byteOrderMark)
+	text := model.DecodeText(string(data))
 	if line := strings.TrimRight(text, "\r\n"); !strings.Contains(line, "\n") {
 		return line, err
 	}

@@ -17,8 +17,6 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-const byteOrderMark = "\uFEFF"
-
 // values is a decrypted and parsed file of variables: YAML, JSON, or NAME=VALUE lines.
 type values struct {
 	file   *encrypted.File
@@ -67,7 +65,7 @@ var (
 // splice sets the variable in the file's existing format. If the file has no variables yet, its extension selects the
 // format.
 func (v *values) splice(name, value string) string {
-	text := strings.TrimPrefix(string(v.file.Text), byteOrderMark)
+	text := model.DecodeText(string(v.file.Text))
 	extension := filepath.Ext(strings.TrimSuffix(v.file.Path, encrypted.Extension))
 	if strings.TrimSpace(text) == "" && extension == ".json" {
 		text = "{}\n"

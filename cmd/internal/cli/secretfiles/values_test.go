@@ -25,6 +25,7 @@ func TestSettingAValueKeepsTheRestOfTheFile(t *testing.T) {
 		{"the name further down", "s.age", "db:\n  pw: a\n", "db:\n  pw: a\npw: \"x\"\n"},
 		{"indented", "s.age", "  a: 1\n", "  a: 1\n  pw: \"x\"\n"},
 		{"from Windows", "s.age", "\uFEFFpw: a\r\nb: 1\r\n", "pw: \"x\"\r\nb: 1\r\n"},
+		{"UTF-16", "s.age", "\xff\xfeb\x00:\x00 \x001\x00\n\x00", "b: 1\npw: \"x\"\n"},
 		{"new .env", "s.env.age", "", "pw=\"x\"\n"},
 		{".env by its text", "s.age", "export pw='a\nb'\nB=1", "export pw=\"x\"\nB=1\n"},
 		{"new JSON", "s.json.age", "", "{\n  \"pw\": \"x\"\n}\n"},

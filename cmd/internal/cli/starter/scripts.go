@@ -1,7 +1,6 @@
 package starter
 
 import (
-	"bytes"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -78,7 +77,7 @@ func readPackage() (nodePackage, error) {
 	if err != nil {
 		return p, err
 	}
-	err = json.Unmarshal(bytes.TrimPrefix(text, []byte("\ufeff")), &p) // npm accepts a byte order mark
+	err = json.Unmarshal([]byte(model.DecodeText(string(text))), &p) // npm accepts a byte order mark
 	return p, err
 }
 
