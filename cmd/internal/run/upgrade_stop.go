@@ -61,9 +61,6 @@ func isPlainResource(r *model.Resource) bool {
 		!r.Origin.HasJinja
 }
 
-// olderVersion matches the versions of settle up to 0.11. The earliest saved plans have no version.
-var olderVersion = model.Pattern(`^$|^v?0\.(\d|1[01])\b`)
-
 // chooseUpgradeStep returns the step for this run. hasState means that store has a journal, or reports of earlier runs.
 func (r *run) chooseUpgradeStep(store journal.Store, hasState bool) upgradeStep {
 	if identity.DecodeVisit(store.ReadVisit()).Edition == currentEdition {
@@ -74,7 +71,7 @@ func (r *run) chooseUpgradeStep(store journal.Store, hasState bool) upgradeStep 
 		isReviewed: r.savesPlan(), isPartial: !r.scope.IsWhole(),
 	}
 	if r.saved != nil {
-		u.isReviewed = !olderVersion().MatchString(r.saved.Version)
+		u.isReviewed = r.saved.Version != "" // state.CheckPlanVersion has refused the other old plans
 	}
 	return u.decide()
 }
