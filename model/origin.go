@@ -13,8 +13,8 @@ type RunOrigin struct {
 	IsPartial bool   `json:"partial,omitempty"`  // the run was filtered by --only or tags, or was `settle undo`
 }
 
-// IsWhole reports whether the run applied all resources. Records from settle 0.4 lack IsPartial, so only a rollback is
-// recognized there.
+// IsWhole reports whether the run applied all resources. It also tests for a rollback, because an old record lacks
+// IsPartial; see package migrate.
 func (r *RunRecord) IsWhole() bool { return !r.IsPartial && r.Outcome.UndoOf == "" }
 
 // RefusedRun is an apply that stopped before its first resource. It is stored outside the journal.

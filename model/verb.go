@@ -6,8 +6,8 @@ var plainVerbs = Verbs{
 	ActionCreate: {"create", "created"}, ActionChange: {"change", "changed"}, ActionRemove: {"remove", "removed"}, ActionCheck: {"check", "changed"},
 }
 
-// oldVerbs supplies the verbs, by resource type, for stored reports that predate the Verb field.
-var oldVerbs = map[string]Verbs{
+// typeVerbs supplies the verbs, by resource type, for a result without a Verb, such as a removal or a step of a rollback.
+var typeVerbs = map[string]Verbs{
 	"package": {ActionCreate: {"install", "installed"}},
 	"service": {ActionCreate: {"start", "started"}, ActionRemove: {"stop", "stopped"}},
 }
@@ -23,7 +23,7 @@ func (v Verbs) choose(a Action) Verb {
 // ShownVerb returns the verb to display for the resource's action. It is empty for a command, which is always shown as run,
 // whatever it creates.
 func (r *ResourceReport) ShownVerb() Verb {
-	own := cmp.Or(r.Verb, oldVerbs[r.Type].choose(r.Action))
+	own := cmp.Or(r.Verb, typeVerbs[r.Type].choose(r.Action))
 	if own.Past != "" || r.Command != "" && r.Action != ActionCheck {
 		return own
 	}

@@ -159,7 +159,7 @@ func fromJSON(p []string) (any, error) {
 	}), err
 }
 
-// toJSON encodes a value as JSON. Unquoted YAML scalars such as yes or 0.5 become booleans and numbers.
+// toJSON encodes a value as JSON. Unquoted YAML scalars such as yes or 1.5 become booleans and numbers.
 func toJSON(params ...any) (any, error) {
 	if params[0] == nil {
 		return nil, newCallError("toJSON got null or a missing key", "write ?? and a default after it")

@@ -1,8 +1,6 @@
 package secret
 
 import (
-	"bytes"
-	"encoding/json"
 	"strings"
 
 	"github.com/settle-cm/settle/model"
@@ -11,12 +9,8 @@ import (
 // commandPrefix begins the id of a command.
 const commandPrefix = "exec#"
 
-var (
-	// noValue matches URL credentials that end in a shell variable, or that are already hidden.
-	noValue = model.Pattern(`(^://|[:=])["']?(\$\{?[A-Z_][A-Z0-9_]*\}?|\*\*\*)['@]?$`)
-	// storedID matches a JSON string that is the id of a command.
-	storedID = model.Pattern(`[\[{:,]\s*"` + commandPrefix + `(?:[^"\\]|\\.)*"`)
-)
+// noValue matches URL credentials that end in a shell variable, or that are already hidden.
+var noValue = model.Pattern(`(^://|[:=])["']?(\$\{?[A-Z_][A-Z0-9_]*\}?|\*\*\*)['@]?$`)
 
 // ListCommandCredentials is ListCredentials for a command line. It omits credentials that a shell variable supplies,
 // as in https://ci:$TOKEN@example.org, and the tag in an image reference such as docker://alpine:3@sha256:….
@@ -52,21 +46,4 @@ func HideInID(id string) string {
 		return id
 	}
 	return HideInCommand(id)
-}
-
-// HideInStoredIDs applies HideInID to each string of a JSON text. Releases before 0.12 stored ids with their
-// credentials, so a reader of the state calls it to get the ids that the manifest has now.
-func HideInStoredIDs(text []byte) []byte {
-	if !bytes.Contains(text, []byte(beforeCredentials)) {
-		return text
-	}
-	return storedID().ReplaceAllFunc(text, func(match []byte) []byte {
-		start := bytes.IndexByte(match, '"')
-		var id string
-		if json.Unmarshal(match[start:], &id) != nil || HideInID(id) == id {
-			return match
-		}
-		hidden, _ := json.Marshal(HideInID(id)) // a string cannot fail
-		return append(match[:start:start], hidden...)
-	})
 }

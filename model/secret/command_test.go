@@ -28,16 +28,3 @@ func TestHideInID(t *testing.T) {
 		}
 	}
 }
-
-func TestHideInStoredIDs(t *testing.T) {
-	for text, want := range map[string]string{ // "" means unchanged
-		`{"id":"exec#a \"db://u:p@h\" \u003ef"}`:    `{"id":"exec#a \"db://***@h\" \u003ef"}`,
-		`{"exec#a db://u:p@h":["exec#db://u:p@h"]}`: `{"exec#a db://***@h":["exec#db://***@h"]}`,
-		`{"id":"exec#a","undo":"b db://u:p@h"}`:     "",
-		`{"text":"require: \"exec#db://u:p@h\""}`:   "",
-	} {
-		if got := string(secret.HideInStoredIDs([]byte(text))); got != cmp.Or(want, text) {
-			t.Errorf("%s becomes %s", text, got)
-		}
-	}
-}

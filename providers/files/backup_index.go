@@ -25,7 +25,7 @@ const BackupDumps = ownPrefix + "dumps"
 
 const (
 	indexFormat = "%s %o %d %d %d %q\n" // role, mode, uid, gid, mtime, path
-	labelFormat = "label %q %q\n"       // SELinux label, path; precedes the path's index line. settle 0.3 ignores it
+	labelFormat = "label %q %q\n"       // SELinux label, path; precedes the path's index line
 	ownPrefix   = ".settle-"            // prefix of settle's own files at the top of a backup
 
 	roleCopy  = "copy"
@@ -40,7 +40,7 @@ type Saved struct {
 	Size    int64
 	IsAbove bool // only a parent directory of other entries, not itself backed up
 	IsQuiet bool // a copy that is unlikely to be needed, so that the run's report does not mention it
-	// Attributes is nil in a backup made by settle 0.2.
+	// Attributes is nil if the backup has no index, or the index lacks the path.
 	Attributes *Attributes
 }
 

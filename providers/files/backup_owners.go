@@ -7,7 +7,7 @@ import (
 )
 
 // A backup's index records the account name for each uid and gid, because the id may belong to another account at restore
-// time. Such a line applies to the lines after it. settle 0.3 ignores it.
+// time. Such a line applies to the lines after it.
 const (
 	holderFormat = "%s %d %q\n" // kind, id, name
 
@@ -72,7 +72,7 @@ type Holder struct {
 }
 
 // Follow returns the account's current id, for restoring ownership. It returns an objection instead if the account no
-// longer exists, or if a then unused id now belongs to an account. For a backup made by settle 0.3, which has no names, it
+// longer exists, or if a then unused id now belongs to an account. If the index has no name for the id, it
 // returns the stored id.
 func (h Holder) Follow() (id uint32, objection string) {
 	if !h.isKnown {

@@ -117,7 +117,7 @@ func (e *poolEncoder) appendStored(to []byte, t storedText) []byte {
 		return appendText(append(to, 0), t.whole)
 	}
 	var spans []span
-	for _, piece := range append([]string{t.whole}, t.pieces...) { // whole is long only if an earlier release stored it
+	for _, piece := range append([]string{t.whole}, t.pieces...) { // whole is long only in a result of migrate.Inputs
 		if e.known[piece] == nil {
 			e.known[piece] = e.add(piece)
 		}

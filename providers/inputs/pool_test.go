@@ -75,7 +75,7 @@ func TestUnusedChunksAreDropped(t *testing.T) {
 func TestTextsOfAnyLengthAreReadBack(t *testing.T) {
 	long := encodeItem(0, 100)
 	for _, text := range []string{"", "a", long[:minPooled-1], long[:minPooled], long, strings.Repeat("\x00", 9000)} {
-		unpooled := loadText(addHeader(unpooledHeader, appendText(appendText(nil, "a"), text)))
+		unpooled := loadText(addHeader("settle inputs 1\n", appendText(appendText(nil, "a"), text)))
 		unpooled.remember("b", text+".")
 		m := loadText(unpooled.Encode(map[string]bool{"a": true, "b": true}))
 		if unpooled.recall("a") != text || m.recall("a") != text || m.recall("b") != text+"." {

@@ -63,7 +63,7 @@ func (m *Memory) recallList(q *Query) string {
 		}
 	}
 	if q.Key != nil {
-		m.rememberList(q, text) // the list may be from settle 0.9, or older than the declaration of a secret
+		m.rememberList(q, text) // the list may be older than the declaration of a secret
 	}
 	return text
 }

@@ -13,7 +13,7 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/model"
-	"github.com/settle-cm/settle/model/secret"
+	"github.com/settle-cm/settle/providers/migrate"
 )
 
 // SaveReport writes the report of a run that did something. For a converged run
@@ -261,7 +261,7 @@ func (s Store) report(run string) (*model.Report, error) {
 		return nil, s.explain("read report", path, err)
 	}
 	var stored storedReport
-	migrated := secret.HideInStoredIDs(text)
+	migrated := migrate.IDs(text)
 	if err := json.Unmarshal(migrated, &stored); err != nil {
 		return nil, &Error{fmt.Sprintf("report is damaged: %s: %v; remove the file, it is only history", path, err), err}
 	}
@@ -270,21 +270,7 @@ func (s Store) report(run string) (*model.Report, error) {
 		stored.Resources[i].Brief = stored.Briefs[stored.Resources[i].ID]
 	}
 	if !bytes.Equal(migrated, text) {
-		hideCredentials(&stored.Report)
+		migrate.ReportTexts(&stored.Report)
 	}
 	return &stored.Report, nil
-}
-
-// hideCredentials hides the URL credentials in a report of a release before 0.12, where a command's name had them.
-func hideCredentials(r *model.Report) {
-	r.Redact(secret.HideInCommand)
-	all := [][]model.ResourceReport{r.Resources}
-	if r.Undo != nil {
-		all = append(all, r.Undo.Resources)
-	}
-	for _, resources := range all {
-		for i := range resources {
-			resources[i].Name = secret.HideInCommand(resources[i].Name)
-		}
-	}
 }

@@ -48,7 +48,7 @@ type Holder struct {
 	IsTask  bool              `json:"task,omitempty"`    // settle task has started the run
 	model.RunOrigin
 
-	// A task uses these fields to decide whether to wait for the lock. settle 0.11 and earlier do not write them.
+	// A task uses these fields to decide whether to wait for the lock. They are zero if unknown.
 	Dir        string `json:"manifest_dir,omitempty"`
 	Group      int    `json:"process_group,omitempty"`
 	InputPipe  string `json:"input_pipe,omitempty"`  // identifies standard input, if that is a pipe

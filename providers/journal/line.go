@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/model"
-	"github.com/settle-cm/settle/model/secret"
+	"github.com/settle-cm/settle/providers/migrate"
 )
 
 // The first line of a journal names its form. A change that an older settle
@@ -166,7 +166,7 @@ func checkSum(line []byte) error {
 
 func parseRecord(text string) (record model.Record, err error) {
 	if strings.Contains(text, "://") { // spares other records the two copies
-		text = string(secret.HideInStoredIDs([]byte(text)))
+		text = string(migrate.IDs([]byte(text)))
 	}
 	if parseFast(text, &record) {
 		return record, nil

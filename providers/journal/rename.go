@@ -116,7 +116,7 @@ func (j *Journal) Rename(identity string) error {
 // makeRoom deletes the files of a store that has no state, such as refused runs, so that coming can take its name. An
 // existing pause is moved to coming.
 func (s Store) makeRoom(coming Store) error {
-	if s.ReadNewName() == "" { // settle 0.6 to 0.11 left a pause under each previous name
+	if s.ReadNewName() == "" { // a pause under a previous name is stale; see package migrate
 		if err := os.Rename(s.pauseFile(false), coming.pauseFile(false)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return err
 		}

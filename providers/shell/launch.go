@@ -66,7 +66,7 @@ var (
 func (s System) Prepare(text string, rule Rule) (Launch, error) {
 	file, shebang := parseText(text), ParseShebang(text)
 	if shebang == nil && findReserved(text, file) != nil {
-		// The loader refuses such a text, so 0.12 has stored it as an undo command or a check. It works only in sh.
+		// The loader refuses such a text, so it is a stored undo command or check; see package migrate. It works only in sh.
 		s.Bash, rule.ChecksPipes = "", false
 	}
 	found := analyze(text, file, rule)

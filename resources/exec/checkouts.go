@@ -17,8 +17,8 @@ func (c *command) sumCheckout(dir string) string {
 	return sumTexts(c.inputs.Key(false), []string{c.settled(dir)})
 }
 
-// isFromOtherCheckout reports whether the outputs of r have been only in other directories. It returns false for a record of
-// settle 0.11, which has no directories.
+// isFromOtherCheckout reports whether the outputs of r have been only in other directories. It returns false for a record
+// without directories.
 func (r attributeRecord) isFromOtherCheckout(checkout string) bool {
 	return len(r.Checkouts) > 0 && !slices.Contains(r.Checkouts, checkout)
 }

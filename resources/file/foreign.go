@@ -106,7 +106,7 @@ func (s *foreignFiles) hasOwnSecretMark() bool {
 	if !heldSecret(state) || strings.HasSuffix(state, inheritedMark) {
 		return false
 	}
-	return findPathSum(state) == "" || s.isAboutPath(state) // 0.10 stored some marks without a path
+	return findPathSum(state) == "" || s.isAboutPath(state) // an old mark may lack the path; see package migrate
 }
 
 // matchesLastState compares the resource's own file with the digest or the stamp in its last state.

@@ -62,8 +62,8 @@ func MoveSecretMarks(
 	return append(records, slices.DeleteFunc(dropped, isNewOwner)...) // last, so that a truncated journal loses no mark
 }
 
-// findMarkedSum returns the sum of the path that the mark of resource id is about. 0.10 stored only the mark for a file that
-// needed no change, and for a sensitive tree.
+// findMarkedSum returns the sum of the path that the mark of resource id is about. An old state lacks the path for a file that
+// needed no change, and for a sensitive tree; see package migrate.
 func findMarkedSum(whole *model.Manifest, id, state string, listFound func() []*model.Creation, key []byte) string {
 	if sum := findPathSum(state); sum != "" {
 		return sum

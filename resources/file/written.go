@@ -29,7 +29,7 @@ func (f *file) isAboutPath(state string) bool {
 	return key != nil && findPathSum(state) == f.sumPath(key)
 }
 
-// lacksWritten reports whether the resource has a last state without a list, as up to 0.11.
+// lacksWritten reports whether the resource has a last state without a list; see package migrate.
 func (f *file) lacksWritten(state string) bool {
 	const maxStart = 128 // the list begins within these bytes, so that a call for each file stays cheap
 	return state != "" && !strings.Contains(state[:min(len(state), maxStart)], writtenMark) && f.isAboutPath(state)

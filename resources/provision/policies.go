@@ -86,7 +86,7 @@ func (s *server) policyFiles(dir string, policies map[string]string) []target {
 }
 
 // listInstalledPolicies returns the paths of the policies that settle has written, and of the other policies. It adds
-// settle's policies to a.written. Without a record, as after settle 0.8 or a lost state, those are the files with
+// settle's policies to a.written. Without a record, as after a lost state, those are the files with
 // policyMode, if settle wrote the configuration.
 func (s *server) listInstalledPolicies(kind policyKind, a *answer) (own, foreign []string, err error) {
 	entries, err := os.ReadDir(kind.dir)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/settle-cm/settle/model/disk"
 	"github.com/settle-cm/settle/providers/journal"
+	"github.com/settle-cm/settle/providers/migrate"
 	"github.com/settle-cm/settle/resources/provision/contract"
 )
 
@@ -146,10 +147,10 @@ func (s *server) refuseForeignKey(changes []change) error {
 // hasWrittenConfiguration reports whether the installed configuration has settle's header.
 func (s *server) hasWrittenConfiguration() bool {
 	config, _, _ := s.readIfThere(s.config) // an unreadable file proves nothing
-	return strings.HasPrefix(config, header) || strings.HasPrefix(config, formerHeader)
+	return strings.HasPrefix(migrate.ChoriaConfig(config, header), header)
 }
 
-// wasEnrolledIn recognizes this resource's key in dir without a record, as after settle 0.8 or with --no-state: settle has
+// wasEnrolledIn recognizes this resource's key in dir without a record, as with --no-state: settle has
 // written the configuration, and the certificate in dir is for the same server.
 func (s *server) wasEnrolledIn(dir string, changes []change) bool {
 	if !s.hasWrittenConfiguration() {

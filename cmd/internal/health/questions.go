@@ -16,7 +16,7 @@ type Questions struct {
 	Questions []model.Question
 	Secrets   SecretDigests // digests for redacting secrets in check output
 
-	// addedBy has the id of the run that first stored each check, by check id. settle 0.9 did not store it.
+	// addedBy has the id of the run that first stored each check, by check id. It may lack a check.
 	addedBy map[string]string
 }
 

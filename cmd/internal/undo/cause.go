@@ -73,7 +73,7 @@ func (d Digester) hashCheckScripts(whole *model.Manifest, check *model.Check, re
 	return d.hash(sums)
 }
 
-// withScripts returns a copy of c with the digests of scripts that c lacks, as in a hold of settle 0.11. c may be nil.
+// withScripts returns a copy of c with the digests of scripts that c lacks. c may be nil.
 func (c *Cause) withScripts(now *Checkout) *Cause {
 	if c == nil {
 		return nil

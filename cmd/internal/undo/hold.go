@@ -13,7 +13,7 @@ import (
 type Hold struct {
 	Run    string `json:"run"`
 	Record string `json:"record"` // the undo record's name, which sorts chronologically
-	// Digests fingerprint the manifest of the rolled-back run. A hold from settle 0.7 has none.
+	// Digests fingerprint the manifest of the rolled-back run. They are zero if unknown.
 	Digests Digests `json:"digests,omitzero"`
 	// Running lists the ids of the services that were running before the rolled-back run.
 	Running []string `json:"running,omitempty"`
@@ -25,7 +25,7 @@ type Hold struct {
 	// a mismatch proves nothing.
 	Undone map[string]string `json:"undone,omitempty"`
 	Cause  *Cause            `json:"cause,omitempty"`
-	// Inputs is what settle 0.10 has stored instead of Release.Inputs.
+	// Inputs is set only in an old hold; see package migrate. CompleteRelease moves it to Release.Inputs.
 	Inputs TrackedInputs `json:"tracked_inputs,omitempty"`
 
 	// Release is the rolled-back release of the held resources. It is incomplete after a killed run and in the hold of an

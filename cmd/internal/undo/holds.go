@@ -7,25 +7,24 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/providers/migrate"
 )
 
 // Holds are a manifest's undo holds, one for each rolled-back run. Each ends independently.
 type Holds []*Hold
 
-// storedHolds is the file format of Holds. A file without the key "holds" is a single Hold.
+// storedHolds is the file format of Holds. Run and Record are always empty; migrate.Holds recognizes the current format by them.
 type storedHolds struct {
-	Hold
-	Holds Holds `json:"holds,omitempty"`
+	Run    string `json:"run"`
+	Record string `json:"record"`
+	Holds  Holds  `json:"holds"`
 }
 
 // DecodeHolds parses the output of Encode. It returns no holds for empty or invalid input.
 func DecodeHolds(text []byte) Holds {
 	var stored storedHolds
-	if json.Unmarshal(text, &stored) != nil {
+	if json.Unmarshal(migrate.Holds(text), &stored) != nil {
 		return nil
-	}
-	if len(stored.Holds) == 0 {
-		stored.Holds = Holds{&stored.Hold}
 	}
 	holds := slices.DeleteFunc(stored.Holds, func(h *Hold) bool { return h == nil || h.isEmpty() })
 	for n, h := range holds {

@@ -21,7 +21,7 @@ func ListRunning(before map[string]bool) (ids []string) {
 	return ids
 }
 
-// CompleteRunning fills in h.Running from the undo record, for a hold from settle 0.7, which lacks that field.
+// CompleteRunning fills in h.Running from the undo record, if the hold is older than that field; see package migrate.
 func (s Store) CompleteRunning(h *Hold) {
 	isNewer := h.Digests.Manifest.Values != "" || h.Release != nil // a member of RolledBack has no Digests
 	if isNewer || h.Running != nil || h.IsOfFailure {

@@ -14,9 +14,9 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/model"
-	"github.com/settle-cm/settle/model/secret"
 	"github.com/settle-cm/settle/providers/files"
 	"github.com/settle-cm/settle/providers/journal"
+	"github.com/settle-cm/settle/providers/migrate"
 	"github.com/settle-cm/settle/providers/replace"
 )
 
@@ -87,7 +87,7 @@ func (s Store) read(name string) (*Record, error) {
 	readParts := sync.OnceValue(func() map[string]privatePart { return readPrivateParts(locatePrivate(r.log.dir)) })
 	for line := range bytes.Lines(text) {
 		var e entry
-		if !bytes.HasSuffix(line, []byte("\n")) || json.Unmarshal(secret.HideInStoredIDs(line), &e) != nil {
+		if !bytes.HasSuffix(line, []byte("\n")) || json.Unmarshal(migrate.IDs(line), &e) != nil {
 			break
 		}
 		if r.log.size == 0 && e.Format != format {

@@ -49,7 +49,7 @@ func describeItem(item *backup.Item) string {
 	}
 }
 
-// lacksAttributes reports whether the backup has no file metadata, as written by settle 0.2.
+// lacksAttributes reports whether the backup has no file metadata for an item.
 func lacksAttributes(items []backup.Item) bool {
 	return slices.ContainsFunc(items, func(item backup.Item) bool { return item.Attributes == nil && !item.IsAbove })
 }

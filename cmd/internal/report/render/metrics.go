@@ -136,7 +136,7 @@ func sampleName(name string, labels []Label) string {
 var escapeLabel = strings.NewReplacer(`\`, `\\`, `"`, `\"`).Replace
 
 // previousValue returns the value of a sample in a file, 0 when the file has none. It ignores the
-// label `project`, which files before 0.12 lack, and which is the path while a manifest's name cannot be read.
+// label `project`, which the file may lack, and which is the path while a manifest's name cannot be read.
 func previousValue(file []byte, sample string) float64 {
 	for line := range strings.Lines(string(file)) {
 		if text, ok := strings.CutPrefix(projectLabel().ReplaceAllString(line, ""), sample+" "); ok {

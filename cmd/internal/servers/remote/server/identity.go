@@ -64,8 +64,8 @@ func findRenamedSite(home, own, former string) string {
 	return own
 }
 
-// isApplied reports whether an apply has used the named project directory. A directory without a record, as written by
-// settle 0.2, counts as applied.
+// isApplied reports whether an apply has used the named project directory. A directory without a readable record
+// counts as applied.
 func isApplied(home, name string) bool {
 	if _, err := os.Stat(filepath.Join(home, "sites", name)); err != nil {
 		return false

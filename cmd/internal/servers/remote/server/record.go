@@ -22,7 +22,7 @@ type record struct {
 	// from the project, or data created by a command.
 	Doubtful []string `json:"doubtful,omitempty"`
 
-	isGuessed bool // the directory was written by settle 0.2, which kept no record
+	isGuessed bool // the directory has no record, or the record is for other content
 }
 
 func (s *Site) readRecord() record {
@@ -74,7 +74,7 @@ func (s *Site) listAdded(old record) (added []string) {
 	return added
 }
 
-// listDoubtful returns the paths in added that settle 0.2 may have uploaded without recording them.
+// listDoubtful returns the paths in added that a controller may have sent without a record.
 func listDoubtful(old record, added []string) []string {
 	if old.isGuessed {
 		return slices.Clone(added)

@@ -40,7 +40,7 @@ func (m *Memory) Encode() []byte {
 }
 
 // IsEdited reports whether list differs from the stored `access` section, ignoring order. It also ignores `login`,
-// or the first run after an upgrade from 0.11, where the default was false, would count as an edit. A new `login` takes
+// because its default has changed, and the first run after that upgrade would count as an edit. A new `login` takes
 // effect in the next run that changes something.
 func (m *Memory) IsEdited(list *model.Access) bool {
 	if m.List == nil || m.List.OnlyFrom != list.OnlyFrom {

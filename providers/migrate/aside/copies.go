@@ -17,12 +17,12 @@ import (
 // copies of one command are a backup of their own.
 
 // nameCopies returns what follows the id of a run in the name of the backup of copies.
-func (d Dir) nameCopies() string {
+func (d hiddenDir) nameCopies() string {
 	return fmt.Sprintf("-aside-%.4x", sha256.Sum256([]byte(d.path())))
 }
 
 // listCopiesDirs returns the backups of copies that this command has in any run, newest first.
-func (d Dir) listCopiesDirs() (dirs []string) {
+func (d hiddenDir) listCopiesDirs() (dirs []string) {
 	if d.backupDir == "" {
 		return nil
 	}
@@ -37,7 +37,7 @@ func (d Dir) listCopiesDirs() (dirs []string) {
 }
 
 // refillFrom creates the moved files that the command has deleted again, from their copies in dir.
-func (d Dir) refillFrom(dir string) error {
+func (d hiddenDir) refillFrom(dir string) error {
 	copies, err := files.ReadBackup(dir)
 	for _, saved := range copies {
 		_, moved := d.locate(saved.Path)
@@ -54,7 +54,7 @@ func (d Dir) refillFrom(dir string) error {
 }
 
 // refillOne writes the copy at from to moved, with the original mode and modification time.
-func (d Dir) refillOne(from, moved string, saved files.Saved) error {
+func (d hiddenDir) refillOne(from, moved string, saved files.Saved) error {
 	err := d.withRoot(func(root *os.Root) error { return root.MkdirAll(filepath.Dir(moved), 0o700) })
 	if err != nil {
 		return err

@@ -5,9 +5,8 @@ import (
 	"strings"
 )
 
-// oldCauses infers causes from the reason's text, for stored reports that predate the Causes field. See also PastReason.
-
-var oldCauses = map[CauseKind]func(reason string) bool{
+// inferredCauses recognizes causes by the reason's text, for a result without Causes, such as a hook's. See also PastReason.
+var inferredCauses = map[CauseKind]func(reason string) bool{
 	CauseMissing:     func(reason string) bool { return reason == "missing" },
 	CauseOff:         func(reason string) bool { return strings.HasPrefix(reason, "skipped (") },
 	CauseRefresh:     func(reason string) bool { return strings.HasPrefix(reason, wordRefresh) },
@@ -19,7 +18,7 @@ var oldCauses = map[CauseKind]func(reason string) bool{
 
 // Has reports whether the result has a cause of the given kind.
 func (r *ResourceReport) Has(kind CauseKind) bool {
-	if recognise, ok := oldCauses[kind]; ok && len(r.Causes) == 0 {
+	if recognise, ok := inferredCauses[kind]; ok && len(r.Causes) == 0 {
 		return recognise(r.Reason)
 	}
 	return HasCause(r.Causes, kind)
