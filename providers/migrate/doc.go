@@ -27,6 +27,7 @@
 //	the values of an owed refresh                     0.12         model.OwedRefresh.FindSubscriberSum
 //	a directory under `inputs`, with all its files    up to 0.12   inputs.list.differsOnlyByUncounted
 //	hidden inputs, by formula 1                       0.12         exec.fileFormula, inputs.Found.KnownSum
+//	the inputs in a saved plan, without linked files  0.12         model/engine/opener.go
 //	a variable with a URL, by formula 1               0.12         exec.urlFormula
 //
 // # Missing data

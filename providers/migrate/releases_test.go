@@ -19,6 +19,7 @@ var mayNameReleases = []string{
 	"manifests/digests.go",
 	"model/check.go",
 	"model/download/source.go",
+	"model/engine/opener.go",
 	"model/owed_values.go",
 	"model/resource.go",
 	"providers/inputs/inputs.go",
@@ -27,10 +28,12 @@ var mayNameReleases = []string{
 
 	// Messages that name a release to the user.
 	"cmd/internal/cli/restore/command.go",
+	"cmd/internal/project/state/planfile.go",
 	"cmd/internal/run/upgrade_stop.go",
 	"cmd/internal/run/walk/access.go",
 	"cmd/internal/undo/supervisor/stopped.go",
 	"manifests/catalogue/faults.go",
+	"manifests/parse/edition.go",
 
 	// The programs' own versions, and the syntax of a version.
 	"cmd/settle/buildinfo.go",
