@@ -29,7 +29,7 @@ const TokenLength = 12
 
 const (
 	tokenWords = `TOKEN|SECRET|PASSWORD|(?:API|ACCESS|SECRET|PRIVATE)_KEY`
-	// Words is a regular expression for the words that suggest a secret, in lower case.
+	// Words has the words that suggest a secret, in lower case. It is also a regular expression.
 	Words = `pass|pw|psk|dsn|secret|token|key|salt|auth|credential|cookie|hook`
 )
 
@@ -37,7 +37,6 @@ var (
 	tokenName    = model.Pattern(`(?:` + tokenWords + `)$`)
 	secretEnding = model.Pattern(`(?i)(?:` + Words + `|passw(?:or)?d|passphrase|[^d]pwd|hook_url|_pat|jwt)s?(?:_?\d+|_b(?:ase)?64)?$`)
 	secretInside = model.Pattern(`SECRET|PASSWORD|(?:^|_)(?:TOKEN|API_?KEY|PRIVATE_KEY)_`)
-	anyWord      = model.Pattern(`(?i)` + Words)
 
 	publicName    = model.Pattern(`(?:^|[_.-])(?:PUBLIC|PUBLISHABLE|PUB)(?:[_.-]|KEY)`)
 	publicKeyName = model.Pattern(`(?i)pub(?:lic|lishable)?[_.-]?keys?$`)
@@ -57,7 +56,7 @@ var (
 
 // RateName returns the highest level that a value with this name can have. Case does not matter.
 func RateName(name string) Level {
-	if !Mentions(name) && !secretEnding().MatchString(name) {
+	if !maySuggestSecret(name) {
 		return Plain
 	}
 	name = strings.ToUpper(name)
@@ -75,8 +74,18 @@ func RateName(name string) Level {
 	return Plain
 }
 
+// maySuggestSecret is true for each name that one of the patterns for secrets matches. It spares the other names of the
+// environment these patterns, which would take a tenth of the time of a trivial task.
+func maySuggestSecret(name string) bool {
+	name = strings.ToLower(name)
+	return Mentions(name) || strings.Contains(name, "_pat") || strings.Contains(name, "jwt")
+}
+
 // Rate returns the level of a variable's value.
 func Rate(name, value string) Level {
+	if !maySuggestSecret(name) {
+		return Plain
+	}
 	value = strings.TrimSpace(value)
 	isLong := IsLongEnough(value)
 	if !isLong && (!isShortPassword(value) || !IsPasswordName(name)) {
@@ -127,7 +136,15 @@ func IsFieldName(name string) bool {
 
 // Mentions reports whether text contains one of Words. It is for places where hiding too much affects little else, such as
 // the settings of an encrypted file.
-func Mentions(text string) bool { return anyWord().MatchString(text) }
+func Mentions(text string) bool {
+	text = strings.ToLower(text)
+	for word := range strings.SplitSeq(Words, "|") {
+		if strings.Contains(text, word) {
+			return true
+		}
+	}
+	return false
+}
 
 // ListInVariables returns the values of the NAME=VALUE pairs that have at least the given level, and the results of
 // ListURLSecrets for all values.
