@@ -103,6 +103,11 @@ func cases(quick bool) []benchCase {
 		{"task-owed", "earlier calls with a refresh owed, and then one more", size(10, 500), owedRefresh("")},
 		{"task-owed-checks", "such calls, in a manifest with a check", size(10, 500), owedRefresh(pageCheck)},
 		{"steps", "steps of one task, each /bin/true", size(50, 1000), manySteps},
+		{"steps-fact", "steps of one task, each with a fact", size(20, 200), stepsWith(stepWithFact)},
+		{"steps-file", "steps of one task, each requiring a file", size(20, 200), stepsWith(stepAfterFile)},
+		{"steps-line", "steps of one task, each requiring a line", size(20, 200), stepsWith(stepAfterLine)},
+		{"pattern", "sources of three pattern rules: nothing to do", size(30, 1500), idlePatternRules},
+		{"search", "word, searched in the manual", []int{1}, searchManual},
 		{"words", "words after --, passed to a task", size(1000, 30_000), manyWords},
 		{"single", "resource, nothing to do", []int{1}, converged},
 	}
