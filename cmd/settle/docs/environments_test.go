@@ -6,10 +6,13 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/settle-cm/settle/testdata/tier"
 )
 
 // A reader creates the keys of secrets.md, the application of application.md, and then adds the environments of roles.md.
 func TestEnvironmentsGetTheirOwnSecrets(t *testing.T) {
+	tier.RequireLong(t, "it computes for seconds")
 	t.Parallel()
 	w, err := newDocWorld(makeRoot(t))
 	if err != nil {

@@ -13,6 +13,8 @@ import (
 	"strings"
 	"testing"
 	"unicode"
+
+	"github.com/settle-cm/settle/testdata/tier"
 )
 
 // The folders of the manual's two books, and their index pages.
@@ -196,6 +198,7 @@ func TestCellsAreShort(t *testing.T) {
 
 // The packages have another layout than the repository, so their links are checked there.
 func TestInstalledPagesHaveNoDeadLink(t *testing.T) {
+	tier.RequireLong(t, "it computes for seconds")
 	dir := t.TempDir()
 	if out, err := exec.CommandContext(t.Context(), filepath.Join(top, ".packaging", "docs"), dir).CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)

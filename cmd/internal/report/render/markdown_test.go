@@ -6,9 +6,11 @@ import (
 	"testing"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/testdata/tier"
 )
 
 func TestMarkdownIsCutVisibly(t *testing.T) {
+	tier.RequireLong(t, "it computes for seconds")
 	var all []model.ResourceReport
 	for i := range 5_000 {
 		o := outcome(fmt.Sprintf("exec#n%d", i), i+1, model.Changed, "runs every time")

@@ -45,7 +45,7 @@ func TestMain(m *testing.M) { settletest.MainWithBoth(m) }
 //	withtty COMMAND [ARG…]        run the command with standard error on the terminal of
 //	                              ttyin, and wait until testscript has read that output
 //
-// A script with the line "[!long] skip" runs only in the long tier, or when -run selects it.
+// A script with the line "[!long] skip", or with its name in slowScripts, runs only in the long tier, or when -run selects it.
 //
 // A script that takes longer than scriptLimit fails: all its processes are killed.
 func TestScripts(t *testing.T) { runScripts(t, "script", scriptLimit) }
@@ -74,6 +74,9 @@ func runScripts(t *testing.T, folder string, timeout time.Duration) {
 		Setup: func(env *testscript.Env) error {
 			if testing.Short() && !quick.MatchString(filepath.ToSlash(env.WorkDir)) {
 				env.T().Skip("not in the quick tier")
+			}
+			if !tier.RunsLong() && isSlow(env.WorkDir) {
+				env.T().Skip("only in the long tier")
 			}
 			home := filepath.Join(env.WorkDir, ".home")
 			env.Setenv("HOME", home)
