@@ -11,6 +11,7 @@ func Type(opts Options) model.Type {
 		Disk: opts.Disk, Command: opts.Command, SearchPath: opts.SearchPath,
 		Key: opts.Key, Redact: opts.Redact, RedactState: opts.RedactState, StateDir: opts.StateDir, BackupDir: opts.BackupDir,
 	}}
+	opts.Caches.Add(w.forget)
 	if opts.Disk.ExpectLabels != nil {
 		opts.Disk.ExpectLabels(w.listLabelled)
 	}

@@ -19,6 +19,7 @@ import (
 // Type returns the provision type.
 func Type(opts Options) model.Type {
 	w := &world{Options: opts}
+	opts.Caches.Add(func() { w.gathered.Inventory = nil })
 	return model.Type{
 		Name:    "provision",
 		Meaning: "a Choria server that a helper program configures",

@@ -16,6 +16,7 @@ import (
 	"github.com/settle-cm/settle/providers/helper"
 	"github.com/settle-cm/settle/providers/posix"
 	"github.com/settle-cm/settle/providers/proc"
+	"github.com/settle-cm/settle/resources/internal/kit"
 	"github.com/settle-cm/settle/resources/provision/contract"
 )
 
@@ -27,6 +28,7 @@ type Options struct {
 	Disk       disk.Functions
 	Redact     model.Redactor // removes the secrets of the manifest; nil: there are none
 	Budget     *budget.Budget // for loading the manifest; may be nil
+	Caches     *kit.Caches    // may be nil
 	StateDir   string         // where keys wait that no reply has confirmed; "" is nowhere
 	Travels    bool           // as in journal.Store
 	BackupDir  string         // of this run; "" without state

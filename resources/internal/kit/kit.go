@@ -51,6 +51,7 @@ type Env struct {
 	HandOver               func(ctx context.Context, isPreview bool) (isMeant, hasWorked bool) // see resources.World
 
 	SecretFiles *SecretFiles // may be nil
+	Caches      *Caches      // may be nil
 }
 
 // programTimeout is the default timeout for `validate` commands and system programs.

@@ -34,13 +34,19 @@ type Editor struct {
 	located sync.Map // caches textedit.Locate of each file before the run, by path
 	digests sync.Map // path to *digests
 	secrecy sync.Map // resolved path to secrecy
+
+	isReused bool // an earlier name of settle task has run since the load, and may have changed a symlink
 }
 
 // header identifies a section of an INI file.
 type header struct{ path, section string }
 
 // New returns the editor for one run.
-func New(env *kit.Env) *Editor { return &Editor{env: env, pieces: map[string][]*piece{}} }
+func New(env *kit.Env) *Editor {
+	e := &Editor{env: env, pieces: map[string][]*piece{}}
+	env.Caches.Add(func() { *e = Editor{env: env, pieces: e.pieces, isReused: true} })
+	return e
+}
 
 // piece is a declared line or block resource.
 type piece struct {

@@ -23,9 +23,12 @@ type secrecy struct {
 func (p *piece) findSecrecy() secrecy {
 	found, ok := p.editor.secrecy.Load(p.resolved)
 	if !ok {
-		pieces := p.editor.pieces[p.resolved]
+		pieces, target := p.editor.pieces[p.resolved], p.resolved
+		if p.editor.isReused {
+			target = p.editor.env.Disk.Real(p.path)
+		}
 		found = secrecy{
-			hasSecret: slices.ContainsFunc(pieces, (*piece).containsSecret), isClosed: kit.IsInClosedDirectory(p.editor.env.Disk, p.resolved, p.dir),
+			hasSecret: slices.ContainsFunc(pieces, (*piece).containsSecret), isClosed: kit.IsInClosedDirectory(p.editor.env.Disk, target, p.dir),
 			insertsSecret:   slices.ContainsFunc(pieces, (*piece).insertsSecret),
 			isKeptFromState: slices.ContainsFunc(pieces, (*piece).isKeptFromState),
 		}

@@ -7,6 +7,7 @@ import (
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/download"
 	"github.com/settle-cm/settle/model/packages"
+	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
 // Manager is a package manager as functions. See package apt for their contracts.
@@ -86,4 +87,6 @@ type Options struct {
 	// Pin is told each declared package with the version or pattern that an upgrade of the system
 	// has to keep: "*" for any, and "" for a package that has to stay as it is. It may be nil.
 	Pin func(name, version string)
+
+	Caches *kit.Caches // may be nil
 }

@@ -29,11 +29,15 @@ func newMachine(opts Options) *machine {
 	for name, manager := range opts.Managers {
 		m.databases[name] = &database{manager: manager, common: &common{}}
 	}
-	m.detect = sync.OnceValue(func() string {
-		if opts.Detect == nil {
-			return ""
-		}
-		return opts.Detect()
-	})
+	m.detect = detectOnce(opts.Detect)
+	opts.Caches.Add(m.forget)
 	return m
+}
+
+// detectOnce caches the result of detect, which may be nil.
+func detectOnce(detect func() string) func() string {
+	if detect == nil {
+		return func() string { return "" }
+	}
+	return sync.OnceValue(detect)
 }

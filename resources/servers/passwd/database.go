@@ -116,6 +116,10 @@ func (db *Database) ExpectedUsers() []string {
 // New returns the database for one run. It also enables getent lookups in package accounts.
 func New(env *kit.Env) *Database {
 	db := &Database{env: env, declared: map[string]bool{}, reserved: map[model.Object]bool{}, directories: map[string]Directory{}}
+	env.Caches.Add(func() {
+		db.forget()
+		db.table, db.askedAt, db.sshd = nil, model.Moment{}, sshd.Cache{}
+	})
 	accounts.Use(func(database, key string) string {
 		reply, _ := db.getent(context.Background(), database, []string{key}) //nolint:forbidigo // a lookup has no context; queryLimit ends it
 		return reply

@@ -62,6 +62,7 @@ type kind struct {
 
 	declared sync.Map             // `@object` name → the present *resource that printed it
 	created  sync.Map             // set of `@object` names of orphans that settle created
+	all      []*resource          // every decoded resource
 	needing  []*resource          // present resources that require executables
 	watched  map[string]*resource // by id: present resources whose `get` may print `@lockout`
 	judged   map[string]*resource // by id: present resources with a `health` verb
@@ -79,6 +80,7 @@ type kind struct {
 // Build implements program.Builder, except for the `onlyif` and `unless` guards.
 func (r *Runner) Build(t *program.Type, instance func(*model.Body) program.Instance) model.Type {
 	k := &kind{Runner: r, Type: t, watched: map[string]*resource{}, decoded: map[string]*resource{}, keyed: map[string]*resource{}}
+	r.env.Caches.Add(k.forget)
 	built := model.Type{
 		Name:   t.Name,
 		Decode: func(b *model.Body) model.Spec { return k.decode(b, instance(b)) },
@@ -178,6 +180,7 @@ func (k *kind) decode(b *model.Body, in program.Instance) model.Spec {
 
 // register adds r to the lists through which the type finds its other resources.
 func (k *kind) register(r *resource, isOff bool) {
+	k.all = append(k.all, r)
 	isPresent := !r.Absent && !isOff
 	if k.TellsLockOut && isPresent {
 		k.watched[r.id] = r

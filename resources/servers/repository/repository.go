@@ -30,8 +30,9 @@ type machine struct {
 
 // Type returns the repository type.
 func Type(env *kit.Env, opts Options) model.Type {
-	opts.Detect = sync.OnceValue(opts.Detect)
 	m := &machine{Env: env, Options: opts}
+	m.Detect = sync.OnceValue(opts.Detect)
+	env.Caches.Add(func() { m.Detect = sync.OnceValue(opts.Detect) })
 	return model.Type{
 		Name:       "repository",
 		Meaning:    "a package repository of apt or dnf, with its signing key",

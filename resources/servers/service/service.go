@@ -16,6 +16,7 @@ import (
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/units"
+	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
 // Options are what the type needs from the program around it.
@@ -23,11 +24,14 @@ type Options struct {
 	Managers []Manager // the one that is booted is taken, else the first that is installed
 	Root     bool      // settle runs as root
 	SSHD     SSHD
+
+	Caches *kit.Caches // may be nil
 }
 
 // Type returns the service type.
 func Type(opts Options) model.Type {
 	shared := &machine{Options: opts, query: query{began: time.Now().Add(-fileTick)}}
+	opts.Caches.Add(shared.forget)
 	return model.Type{
 		Name:       "service",
 		Meaning:    "a service of the machine: whether it runs, starts at boot or is masked",

@@ -82,6 +82,29 @@ func (f *Facts) readAgain(ctx context.Context, fact model.Fact, done map[string]
 	return model.Reading{Err: fmt.Errorf("it has changed since %s used it; %s", first.by, advice)}
 }
 
+// Confirm reads the facts with these ids again, and reports whether each still has its value. It reports false for a fact
+// that this run has not read, and for a fact with dependencies, which have to run first.
+func (f *Facts) Confirm(ctx context.Context, ids []string) bool {
+	for _, id := range ids {
+		at := slices.IndexFunc(f.read, func(fact model.Fact) bool { return fact.ID == id })
+		if at < 0 || len(f.read[at].After) > 0 {
+			return false
+		}
+		now := f.readAgain(ctx, f.read[at], nil)
+		if !IsSameValue(f.Readings[id], now) {
+			return false
+		}
+		now.FollowsOpener = f.read[at].FollowsOpener
+		f.Readings[id] = now // it has the current versions of the fact's files
+	}
+	return true
+}
+
+// IsSameValue reports whether two readings of a fact give the loader the same value or the same error.
+func IsSameValue(a, b model.Reading) bool {
+	return a.Text == b.Text && a.IsMissing == b.IsMissing && fmt.Sprint(a.Err) == fmt.Sprint(b.Err)
+}
+
 func changesByItself(ctx context.Context, fact model.Fact, latest model.Reading) bool {
 	return latest.IsClock || fact.Spec.Read(ctx).Text != latest.Text
 }

@@ -35,6 +35,7 @@ type Call struct {
 
 	typed      []string        // the ids and the patterns on the command line
 	selections []selection     // see steps.go
+	expanded   *model.Manifest // the manifest of ExpandSteps
 	named      map[string]bool // see IsNamed
 	index      *index          // see indexOf
 
