@@ -1,11 +1,8 @@
-//go:build unix
-
 package argfiles
 
 import (
+	"syscall"
 	"time"
-
-	"golang.org/x/sys/unix"
 )
 
 // clockTick is the coarsest resolution of a file system's times: two seconds on FAT.
@@ -20,8 +17,8 @@ type stamp struct {
 // readStamp returns the zero stamp if a write might not change the stamp. That is so for a file that has just been written,
 // and for the files in /proc, whose size is 0.
 func readStamp(path string) stamp {
-	var st unix.Stat_t
-	if unix.Stat(path, &st) != nil || st.Size == 0 {
+	var st syscall.Stat_t
+	if syscall.Stat(path, &st) != nil || st.Size == 0 {
 		return stamp{}
 	}
 	s := stamp{st.Ino, st.Size, st.Mtim.Nano(), st.Ctim.Nano()}
