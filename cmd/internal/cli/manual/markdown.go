@@ -1,6 +1,7 @@
 package manual
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/settle-cm/settle/model"
@@ -111,12 +112,14 @@ func removeMarkup(text string) string {
 	return strings.ReplaceAll(replaceMarkup(text, func(text, _ string) string { return text }), "`", "")
 }
 
-// listTexts returns the block's searchable strings.
-func (b *block) listTexts() []string {
+// listTexts returns the block's searchable strings. It omits prose that lacks one of the lower-case fragments, because
+// removing markup is slow.
+func (b *block) listTexts(fragments []string) []string {
 	texts := []string{b.text}
 	for _, row := range b.rows {
 		texts = append(texts, strings.Join(row, ": "))
 	}
+	texts = slices.DeleteFunc(texts, func(text string) bool { return !hasAll(text, fragments, strings.Index) })
 	for i := range texts {
 		texts[i] = removeMarkup(texts[i])
 	}

@@ -49,7 +49,7 @@ func (m *Manual) listHits(words string) (hits []hit) {
 	if len(wanted) == 0 {
 		return nil
 	}
-	passages := m.listPassages()
+	passages := m.listPassages(listFragments(words))
 	slices.SortStableFunc(passages, func(a, b passage) int { return cmp.Compare(a.position, b.position) })
 	isListed := map[string]bool{}
 	for _, find := range []finder{findWord, strings.Index} {
@@ -63,8 +63,14 @@ func (m *Manual) listHits(words string) (hits []hit) {
 	return hits
 }
 
-// listPassages returns the passages of all pages, in index order.
-func (m *Manual) listPassages() (all []passage) {
+// listFragments returns the runs of letters in the search words, in lower case. A passage that matches has them in its
+// Markdown too, because the manual has no markup between two letters.
+func listFragments(words string) []string {
+	return strings.FieldsFunc(strings.ToLower(words), func(r rune) bool { return !unicode.IsLetter(r) })
+}
+
+// listPassages returns the passages that may have all fragments, in index order.
+func (m *Manual) listPassages(fragments []string) (all []passage) {
 	for _, t := range m.ListTopics() {
 		place := t.Name
 		for _, b := range parse(m.read(t.Name)) {
@@ -79,7 +85,7 @@ func (m *Manual) listPassages() (all []passage) {
 				place = t.Name + "#" + anchorOf(b.section)
 				at = inHeading
 			}
-			for _, text := range b.listTexts() {
+			for _, text := range b.listTexts(fragments) {
 				all = append(all, passage{place, at, text, text})
 			}
 		}
