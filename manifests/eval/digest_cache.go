@@ -19,6 +19,7 @@ const largeVariable = 200
 // digestCache has the work that the calls of DigestUnevaluated share.
 type digestCache struct {
 	declaration unevaluatedDigest // reused for its buffers
+	names       []string          // see sortKeys
 	templates   map[templateKey]*scannedText
 	large       map[largeKey]model.Digest
 }
@@ -42,6 +43,16 @@ func (e *Env) startDeclaration(secrets []string) *unevaluatedDigest {
 	clear(w.seen)
 	w.secrets = secrets
 	return w
+}
+
+// sortKeys returns the sorted keys of m in buffer, which it reuses.
+func sortKeys[V any](buffer *[]string, m map[string]V) []string {
+	*buffer = (*buffer)[:0]
+	for key := range m {
+		*buffer = append(*buffer, key)
+	}
+	slices.Sort(*buffer)
+	return *buffer
 }
 
 // scanTemplate returns the template at an absolute path, or nil if it cannot be read. The resource reports that error.
