@@ -2,6 +2,7 @@ package exec
 
 import (
 	"slices"
+	"strings"
 
 	inputfiles "github.com/settle-cm/settle/providers/inputs"
 )
@@ -25,6 +26,9 @@ func (r attributeRecord) isFromOtherCheckout(checkout string) bool {
 
 // recordCheckout records that a directory has the outputs of the last success, as after the project has been moved.
 func recordCheckout(outputs *inputfiles.Found, checkout string) {
+	if strings.Contains(outputs.Record, checkout) { // the usual case needs no decoding
+		return
+	}
 	if r, _ := readRecord(outputs, outputs.Sum); r.isFromOtherCheckout(checkout) {
 		r.Checkouts = append(r.Checkouts[max(0, len(r.Checkouts)+1-maxCheckouts):], checkout)
 		saveRecord(outputs, r)
