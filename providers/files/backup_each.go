@@ -24,9 +24,19 @@ func BackUpEach(paths []string, dir string) error {
 	if err := admitCopies(paths, dir); err != nil {
 		return err
 	}
+	return backUpBatch(paths, dir, len(paths) <= maxSynced)
+}
+
+// BackUpAll is like BackUpEach for files that are deleted afterwards. It ignores the Reserve, and syncs each copy if one
+// sync of the file system may be less durable.
+func BackUpAll(paths []string, dir string) error {
+	return backUpBatch(paths, dir, len(paths) <= maxSynced || !hasReliableSyncfs(findExisting(dir)))
+}
+
+func backUpBatch(paths []string, dir string, syncsEach bool) error {
 	creatingDirs.Lock()
 	defer creatingDirs.Unlock()
-	b := &backupBatch{dir: dir, unsynced: unsyncedDirs{}, syncsEach: len(paths) <= maxSynced}
+	b := &backupBatch{dir: dir, unsynced: unsyncedDirs{}, syncsEach: syncsEach}
 	var err error
 	for i := 0; err == nil && i < len(paths); i++ {
 		if err = b.add(paths[i]); err != nil {
@@ -58,17 +68,21 @@ func admitCopies(paths []string, dir string) error {
 	if size < minMeasured {
 		return nil
 	}
-	existing := dir
-	for !Exists(existing) && existing != filepath.Dir(existing) {
-		existing = filepath.Dir(existing)
-	}
-	if err := NewReserve(existing).Admit(size); err != nil {
+	if err := NewReserve(findExisting(dir)).Admit(size); err != nil {
 		return fmt.Errorf("back up %s to %s: %w", model.ListPaths(paths), dir, err)
 	}
 	return nil
 }
 
-// backupBatch is one call of BackUpEach.
+// findExisting returns dir, or its nearest parent that exists.
+func findExisting(dir string) string {
+	for !Exists(dir) && dir != filepath.Dir(dir) {
+		dir = filepath.Dir(dir)
+	}
+	return dir
+}
+
+// backupBatch is one call of backUpBatch.
 type backupBatch struct {
 	dir       string
 	index     indexLines

@@ -22,3 +22,9 @@ func (t fileSystemType) isLocalDisk() bool {
 // hasReliableSyncfs reports whether syncfs is known to be as durable as an fsync of each file. On FUSE and on some
 // network file systems, syncfs does not reach the server. On overlayfs, it does not report a failed write.
 func (t fileSystemType) hasReliableSyncfs() bool { return t.isLocalDisk() || t == unix.TMPFS_MAGIC }
+
+// hasReliableSyncfs is like fileSystemType.hasReliableSyncfs for the file system of dir.
+func hasReliableSyncfs(dir string) bool {
+	var st unix.Statfs_t
+	return unix.Statfs(dir, &st) == nil && fileSystemType(st.Type).hasReliableSyncfs()
+}

@@ -65,6 +65,9 @@ func renameNoReplaceAt(dirFrom int, from string, dirTo int, to string) error {
 // SyncFilesystem syncs all file systems: this system cannot sync one of them.
 func SyncFilesystem(int) error { return unix.Sync() }
 
+// hasReliableSyncfs returns false, because sync may return before the writes are complete.
+func hasReliableSyncfs(string) bool { return false }
+
 // isImmutable reports whether an open file has an attribute that forbids any change.
 func isImmutable(fd int) bool {
 	const immutable = unix.UF_IMMUTABLE | unix.UF_APPEND | unix.SF_IMMUTABLE | unix.SF_APPEND

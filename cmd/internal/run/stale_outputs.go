@@ -177,10 +177,8 @@ func (r *run) pruneStaleOutputs(ctx context.Context) error {
 	if err := r.scope.AwaitBeforeHook(ctx); err != nil {
 		return err
 	}
-	for _, path := range paths {
-		if err := files.Backup(path, r.backupDir()); err != nil {
-			return err
-		}
+	if err := files.BackUpAll(paths, r.backupDir()); err != nil {
+		return err
 	}
 	for _, path := range slices.Backward(paths) {
 		if err := os.Remove(path); err != nil && !errors.Is(err, os.ErrNotExist) {
