@@ -104,9 +104,9 @@ func (f *file) compare(ctx context.Context, p desired) (*comparison, error) {
 	if err := f.checkEdited(c); err != nil || !c.differs() {
 		return c, err
 	}
-	err = f.w.Disk.CheckOutsideState(c.path, f.w.StateDir, c.remove || c.replace && have.Kind != disk.Missing)
-	if err == nil {
-		err = f.checkStateItself(c.path)
+	if f.isNearState(c.path) {
+		err = f.w.Disk.CheckOutsideState(c.path, f.w.StateDir, c.remove || c.replace && have.Kind != disk.Missing)
+		err = cmp.Or(err, f.checkStateItself(c.path))
 	}
 	if err == nil && f.recurse {
 		err = f.w.checkPurged(c.path)
@@ -114,12 +114,19 @@ func (f *file) compare(ctx context.Context, p desired) (*comparison, error) {
 	return c, err
 }
 
+// isNearState reports whether path is the state directory, is inside it or contains it. For all other paths, it saves
+// resolving the symlinks once for each check.
+func (f *file) isNearState(path string) bool {
+	if f.w.StateDir == "" {
+		return false
+	}
+	state, entry := f.w.Disk.Real(f.w.StateDir), filepath.Join(f.w.Disk.Real(filepath.Dir(path)), filepath.Base(path))
+	return path == f.w.StateDir || disk.IsWithin(entry, state) || disk.IsWithin(state, entry)
+}
+
 // checkStateItself refuses a change of the state directory by a link or a copy. Only a
 // resource that names the directory may change its owner and mode: that is no accident.
 func (f *file) checkStateItself(path string) error {
-	if f.w.StateDir == "" {
-		return nil
-	}
 	state := f.w.Disk.Real(f.w.StateDir)
 	isNamed := !f.recurse && (f.path == f.w.StateDir || f.path == state)
 	if isNamed || filepath.Join(f.w.Disk.Real(filepath.Dir(path)), filepath.Base(path)) != state {
