@@ -110,7 +110,7 @@ func (c *Recorder) noteLargeCopy(s *step) {
 	var paths []string
 	for _, n := range s.Items {
 		it := c.record.items[n]
-		if !it.isContent() || it.IsTransient || it.ID != s.ID {
+		if !it.isContent() || it.IsTransient || it.ID != s.ID || it.Former.IsAbsent {
 			continue
 		}
 		if info, err := os.Lstat(c.record.nameCopy(it)); err == nil {

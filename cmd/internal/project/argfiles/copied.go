@@ -69,23 +69,28 @@ func SumCopied(list []Copied, sum model.KeyedSum) model.PlannedFiles {
 
 // hashSource writes the file at root to h, or the whole tree if root ends with a slash.
 func hashSource(h io.Writer, root string) error {
+	buffer := make([]byte, 32<<10)
 	if !strings.HasSuffix(root, "/") {
-		return hashFile(h, root)
+		return hashFile(h, root, buffer)
 	}
 	return filepath.WalkDir(root, func(path string, d fs.DirEntry, err error) error {
 		if err != nil {
 			return err
 		}
-		target, _ := os.Readlink(path) // "" unless path is a symlink
+		target := ""
+		if d.Type()&fs.ModeSymlink != 0 {
+			target, _ = os.Readlink(path)
+		}
 		_, _ = fmt.Fprintf(h, "%q %v %q\n", strings.TrimPrefix(path, root), d.Type(), target)
 		if !d.Type().IsRegular() {
 			return nil
 		}
-		return hashFile(h, path)
+		return hashFile(h, path, buffer)
 	})
 }
 
-func hashFile(h io.Writer, path string) error {
+// hashFile writes the size and the content of a file to h. buffer may be nil.
+func hashFile(h io.Writer, path string, buffer []byte) error {
 	info, err := os.Stat(path)
 	if err != nil || !info.Mode().IsRegular() { // opening a pipe would block
 		return fs.ErrInvalid
@@ -96,6 +101,6 @@ func hashFile(h io.Writer, path string) error {
 	}
 	defer file.Close()
 	_, _ = fmt.Fprintln(h, info.Size())
-	_, err = io.Copy(h, file)
+	_, err = io.CopyBuffer(h, struct{ io.Reader }{file}, buffer) // hide File.WriteTo, which allocates a buffer for each file
 	return err
 }

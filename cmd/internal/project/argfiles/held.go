@@ -94,7 +94,7 @@ func addEntries(all *strings.Builder, dir string) {
 func (s pathSums) ofFile(path string) string {
 	if s[path] == "" {
 		h := sha256.New()
-		_ = hashFile(h, path) // a missing or non-regular file hashes as empty input
+		_ = hashFile(h, path, nil) // a missing or non-regular file hashes as empty input
 		s[path] = hex.EncodeToString(h.Sum(nil))
 	}
 	return s[path]
