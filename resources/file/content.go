@@ -8,6 +8,8 @@ import (
 	"io"
 	"strings"
 	"sync"
+
+	"github.com/settle-cm/settle/providers/files"
 )
 
 const (
@@ -34,6 +36,9 @@ func (f *file) sameContent(ctx context.Context, c *comparison) (bool, error) {
 		return false, err
 	}
 	defer have.Close()
+	if c.isNewCopy {
+		return files.VerifyCopy(have, *c.sourceContent, func() (bool, error) { return sameBytes(ctx, have, want) })
+	}
 	return sameBytes(ctx, have, want)
 }
 

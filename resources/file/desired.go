@@ -38,6 +38,7 @@ type desired struct {
 	hasPrivateSource bool // other users cannot read the file to copy
 
 	sourceContent *string // see preloadSource; nil: open reads the source
+	isNewCopy     bool    // Run has just written sourceContent; see copiedTree.markWritten
 }
 
 // hasContent reports whether the content of the file is declared.
@@ -218,10 +219,17 @@ func (p *desired) open(from *disk.Functions) (r io.ReadCloser, size int64, err e
 
 // preloadSource reads a small source of a tree into memory, because a file that differs is read several times.
 func (f *file) preloadSource(c *comparison) {
-	if !f.recurse || !c.showsContent || c.source == "" {
+	if f.recurse && c.showsContent {
+		c.preload(&f.w.Disk)
+	}
+}
+
+// preload sets sourceContent, if the source is small and has not been read yet.
+func (p *desired) preload(from *disk.Functions) {
+	if p.source == "" || p.sourceContent != nil {
 		return
 	}
-	r, size, err := c.open(&f.w.Disk)
+	r, size, err := p.open(from)
 	if err != nil {
 		return // the next reader reports the error
 	}
@@ -231,7 +239,7 @@ func (f *file) preloadSource(c *comparison) {
 	}
 	var text strings.Builder
 	if n, err := copyAtMost(&text, r, blockSize); err == nil && n == size {
-		c.sourceContent = new(text.String())
+		p.sourceContent = new(text.String())
 	}
 }
 

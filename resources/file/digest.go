@@ -4,7 +4,6 @@ import (
 	"crypto/hmac"
 	"crypto/sha256"
 	"encoding/base64"
-	"fmt"
 	"hash"
 	"io"
 	"os"
@@ -107,34 +106,9 @@ func (f *file) sumDeclared(key []byte) (of, sum string, err error) {
 // sumSourceTree returns the sum of a source directory and of the attributes that
 // are declared for the copy.
 func (f *file) sumSourceTree(key []byte) (string, error) {
-	h := f.newHash(key, sumTree)
-	fmt.Fprintf(h, "%q %q\n", f.owner, f.group)
-	left := int64(sumBytes)
-	err := f.visitTree(func(p desired) error {
-		mode := "any"
-		if p.mode != nil {
-			mode = fmt.Sprintf("%o", *p.mode)
-		} else if p.symbolic != nil {
-			mode = p.symbolic.text
-		}
-		fmt.Fprintf(h, "%q %d %s %q\n", p.path, p.kind, mode, p.target)
-		if p.kind != disk.Regular || left < 0 {
-			return nil
-		}
-		r, size, err := p.open(&f.w.Disk)
-		if err != nil {
-			return err
-		}
-		defer r.Close()
-		if left -= size; left < 0 {
-			return nil
-		}
-		fmt.Fprintf(h, "%d\n", size)
-		_, err = copyAtMost(h, r, size)
-		return err
-	})
-	if err != nil || left < 0 {
+	digest := f.newTreeDigest(key)
+	if err := f.visitTree(digest.add); err != nil {
 		return "", err
 	}
-	return encodeSum(h, sumLen), nil
+	return digest.finish(), nil
 }

@@ -49,19 +49,24 @@ var errDiffers = errors.New("it differs")
 // lastStateText returns the LastState of the resource as one short text: the sum
 // of its path, its kind, mode, owner and group, and the sum of its declared
 // content. It returns "" when the path is not as declared, so that a later run
-// never takes the work of another program for settle's own.
-func (f *file) lastStateText(ctx context.Context) string {
+// never takes the work of another program for settle's own. For a tree, it compares the
+// copy with the entries in copied.
+func (f *file) lastStateText(ctx context.Context, copied *copiedTree) string {
 	key := f.w.Key(true)
 	if key == nil {
 		return ""
 	}
+	sumDeclared, visit := f.sumDeclared, f.visit
+	if f.recurse {
+		sumDeclared, visit = copied.sum, copied.visit
+	}
 	// sum first: a source that changes from now on makes a difference below
-	summed, sum, err := f.sumDeclared(key)
-	if err != nil || f.recurse && sum == "" {
+	summed, sum, err := sumDeclared(key)
+	if err != nil {
 		return ""
 	}
 	var s lastState
-	err = f.visit(nil, func(p desired) error {
+	err = visit(nil, func(p desired) error {
 		if sum == "" {
 			p.content, p.source = nil, ""
 		}
