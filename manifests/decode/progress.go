@@ -20,10 +20,13 @@ func (d *decoder) noteProgress(frame eval.Frame, properties *yaml.Node, body *mo
 	for key, under := range parse.Pairs(properties) {
 		name := key.Value
 		isKnown := !isUndecided && !frame.File.IsJinja && body.Has(name) && !r.wrong[name] && name != "with" && name != "for_each"
-		if (!lacksValue || isKnown) && (name != "when" || len(r.deciding) == 0) {
+		switch {
+		case len(r.deciding) > 0 && (r.off == "" || lacksValue):
+			d.notePending(frame, name, under, outside.Undecided)
+		case lacksValue && !isKnown:
+			d.notePending(frame, name, under, outside.Pending)
+		default:
 			d.env.NoteProperty(frame.File, under, outside.Finished)
-		} else {
-			d.notePending(frame, name, under)
 		}
 	}
 }
@@ -36,18 +39,23 @@ func (d *decoder) lacksValue(r *resource, isUndecided bool) bool {
 }
 
 // notePending records a property that is not evaluated, and the template that it names.
-func (d *decoder) notePending(frame eval.Frame, name string, under *yaml.Node) {
-	d.env.NoteProperty(frame.File, under, outside.Pending)
+func (d *decoder) notePending(frame eval.Frame, name string, under *yaml.Node, state outside.PassageState) {
+	d.env.NoteProperty(frame.File, under, state)
 	if under = parse.Target(under); (name == "jinja" || name == "template") && under.Kind == yaml.ScalarNode {
 		if path := d.nameAsFarAsKnown(frame.In(name), under).Text; !value.HasExpression(path) {
-			d.env.NotePendingTemplate(frame.In(name), path)
+			d.env.NotePendingTemplate(frame.In(name), path, state)
 		}
 	}
 }
 
-// noteResult adds a resource or a check to outside.Progress.Digest.
+// noteResult adds a resource or a check to outside.Progress.Digest. It omits the properties if a declared fact may disable the
+// resource, so that they do not count as read.
 func (d *decoder) noteResult(frame eval.Frame, r *resource) {
-	if d.env.TracksProgress() {
+	switch {
+	case !d.env.TracksProgress():
+	case len(r.deciding) > 0:
+		d.env.NoteResult(frame.ID, r.off != "", nil)
+	default:
 		d.env.NoteResult(frame.ID, r.off != "", d.body.Values)
 	}
 }

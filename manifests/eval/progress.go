@@ -70,13 +70,13 @@ func (e *Env) NoteProperty(f *parse.File, n *yaml.Node, state outside.PassageSta
 }
 
 // NotePendingTemplate records a template that needs an unknown value.
-func (e *Env) NotePendingTemplate(f Frame, path string) {
+func (e *Env) NotePendingTemplate(f Frame, path string, state outside.PassageState) {
 	abs, show := templates.Locate(f.File, f.Dir, e.locateTemplate(f, path))
-	if _, isNoted := e.progress.templates[abs]; isNoted || e.files.Read == nil {
+	if noted, isNoted := e.progress.templates[abs]; isNoted && noted.State >= state || e.files.Read == nil {
 		return
 	}
 	if text, err := e.files.Read(abs); err == nil { // the resource reports the error
-		e.progress.templates = entry.Put(e.progress.templates, abs, outside.Passage{File: show, Text: string(text), State: outside.Pending})
+		e.progress.templates = entry.Put(e.progress.templates, abs, outside.Passage{File: show, Text: string(text), State: state})
 	}
 }
 

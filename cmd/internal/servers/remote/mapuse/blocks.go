@@ -2,11 +2,12 @@ package mapuse
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/settle-cm/settle/model"
 )
 
-// block is a Jinja `for`, `if` or `macro` that encloses a use.
+// block is a Jinja `for`, `if`, `macro` or `set` that encloses a use.
 type block struct {
 	targets     []string // the variables of a `for`
 	over        string   // the expression that a `for` iterates over
@@ -21,7 +22,7 @@ type condition struct {
 }
 
 var (
-	blockTag = model.Pattern(`(?s)\{#.*?#\}|\{%[-+]?\s*(for|if|elif|else|macro|endfor|endif|endmacro)\b(.*?)[-+]?%\}`)
+	blockTag = model.Pattern(`(?s)\{#.*?#\}|\{%[-+]?\s*(for|if|elif|else|macro|set|endfor|endif|endmacro|endset)\b(.*?)[-+]?%\}`)
 	loopHead = model.Pattern(`(?s)^(.*?)\sin\s(.*?)(?:\sif\s(.*))?$`)
 )
 
@@ -40,10 +41,11 @@ func listBlocks(text string, offset int) (open []block) {
 			loop := parseLoop(rest)
 			loop.start, loop.body = m[0], m[1]
 			open = append(open, loop)
-		case tag == "if" || tag == "macro": // the call of a macro may be under any condition
+		case tag == "set" && strings.Contains(rest, "="): // an assignment has no body
+		case tag == "if" || tag == "macro" || tag == "set": // the result of the last two may be used under any condition
 			open = append(open, block{conditions: []condition{{rest, true}}})
 		case len(open) == 0:
-		case tag == "endfor" || tag == "endif" || tag == "endmacro":
+		case strings.HasPrefix(tag, "end"):
 			open = open[:len(open)-1]
 		default:
 			last := &open[len(open)-1]

@@ -4,17 +4,16 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/model"
 )
 
 var (
 	comparison = model.Pattern(`^\s*(\S+?)\s*([=!])=\s*(\S+)\s*$`)
-	isDefined  = model.Pattern(`^\s*(\w+)(?:\[(\w+)\])?(?:\.\w+)*\s+is\s+defined\s*$`)
+	isDefined  = model.Pattern(`^\s*(\w+)(?:\[(\w+)\])?(?:\.\w+|\[["'][^"']+["']\])*\s+is\s+defined\s*$`)
 	isMember   = model.Pattern(`^\s*(\w+)\s+in\s+(\w+)\s*$`)
 	inlineIf   = model.Pattern(`^[^}]*\sif\s[^}]*\}\}`)
 	andWord    = model.Pattern(`\sand\s`)
-	orWord     = model.Pattern(`\bor\b`)
+	notAndList = model.Pattern(`\bor\b|\(`)
 )
 
 // rateConditions returns the reach of a use at an offset, inside the loop that defines the variable name. The result is
@@ -57,7 +56,7 @@ func (b *block) rate(blocks []block, others []string) Reach {
 func listConditions(blocks []block) (list []condition) {
 	for _, b := range blocks {
 		for _, c := range b.conditions {
-			if !c.want || orWord().MatchString(c.text) {
+			if !c.want || notAndList().MatchString(c.text) {
 				list = append(list, c)
 				continue
 			}
@@ -90,38 +89,4 @@ func (b *block) testsExistence(text string, others []string) bool {
 
 func hasInlineIf(text string, offset int) bool {
 	return inlineIf().MatchString(text[strings.LastIndexByte(text[:offset], '{')+1:])
-}
-
-// rateIncluded changes Looped to Computed in each use whose template is included under a condition.
-func (s search) rateIncluded(uses []Use) []Use {
-	for _, u := range uses {
-		for n := range u.selectors {
-			if u.selectors[n].reach == Looped && s.isIncludedUnderCondition(u.passage, map[*outside.Passage]bool{}) {
-				u.selectors[n].reach = Computed
-			}
-		}
-	}
-	return uses
-}
-
-var includeStatement = model.Pattern(`(?s)\{%[-+]?\s*include\b.*?%\}`)
-
-// isIncludedUnderCondition reports whether an `include` under a condition leads to a template, directly or indirectly.
-func (s search) isIncludedUnderCondition(template *outside.Passage, isSeen map[*outside.Passage]bool) bool {
-	if template == nil || template.Line != 0 || isSeen[template] { // a template has no line
-		return false
-	}
-	isSeen[template] = true
-	for n := range s.passages {
-		p := &s.passages[n]
-		for _, m := range includeStatement().FindAllStringIndex(p.Text, -1) {
-			if !mayRender(p.Text[m[0]:m[1]], template.File) {
-				continue
-			}
-			if listConditions(listBlocks(p.Text, m[0])) != nil || s.isIncludedUnderCondition(p, isSeen) {
-				return true
-			}
-		}
-	}
-	return false
 }

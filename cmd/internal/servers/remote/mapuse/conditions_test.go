@@ -21,16 +21,15 @@ func TestRateForEach(t *testing.T) {
 	}
 }
 
-func TestALoopInAnIncludedTemplateHasTheConditionsOfTheInclude(t *testing.T) {
+func TestALoopCountsOnlyInTheOwnTemplateOfAResource(t *testing.T) {
 	for text, want := range map[string]Reach{
-		"{% include 'loop.j2' %}":                             Looped,
-		"{% include 'middle.j2' %}{% if is_hub %}{% endif %}": Looped,
-		"{% if is_hub %}{% include 'loop.j2' %}{% endif %}":   Computed,
-		"{% if is_hub %}{% include 'middle.j2' %}{% endif %}": Computed,
+		"loop.j2": Looped,
+		"{% if is_hub %}{% include 'loop.j2' %}{% endif %}":             Computed,
+		"{% include 'loop.j2' if is_hub else 'none.j2' %}":              Computed,
+		"{% if is_hub %}{{ lookup('template', 'loop.j2') }}{% endif %}": Computed,
 	} {
 		uses := Find("keys", []outside.Passage{
-			{File: "main.j2", Text: text},
-			{File: "middle.j2", Text: "{% include 'loop.j2' %}"},
+			{File: "settle.yaml", Line: 1, Text: text},
 			{File: "loop.j2", Text: "{% for p in keys.values() %}{{ p.private }}{% endfor %}"},
 		})
 		if len(uses) != 1 || uses[0].Reach([]Key{{Name: "web2", IsForeign: true}, {Name: "private"}}) != want {

@@ -83,6 +83,9 @@ func (u Use) Reach(path []Key) Reach {
 	return reach
 }
 
+// MayBeDisabled reports whether a declared fact decides if the resource with the use is enabled.
+func (u Use) MayBeDisabled() bool { return u.passage != nil && u.passage.State == outside.Undecided }
+
 // CountSelectors returns how many keys of an entry's path the use selects.
 func (u Use) CountSelectors() int { return len(u.selectors) }
 
@@ -101,7 +104,7 @@ func (s selector) mayMatch(key Key) bool {
 // Find returns the uses of a variable in passages. In place of an alias or a loop, it returns the uses of the new name.
 func Find(name string, passages []outside.Passage) []Use {
 	s := search{passages: passages, isOpen: map[string]bool{}}
-	return s.rateIncluded(s.findVariable(name))
+	return s.rateIndirect(s.findVariable(name))
 }
 
 type search struct {
@@ -151,6 +154,8 @@ func (s search) follow(at place) []Use {
 		return s.followForEach(at)
 	case isBare && isWhole:
 		return at.prepend(s.findVariable(alias))
+	case isBare && s.isPassedToRole(at):
+		return at.prepend(s.findVariable(lastKey(at.passage)))
 	case isBare && alias != "": // the result is a part of a variable, so it does not show which entries are read
 		at.Probe = Probe{}
 	case set != nil && tagEnd().MatchString(at.after):
@@ -161,6 +166,12 @@ func (s search) follow(at place) []Use {
 	}
 	at.isKeysOnly = keysAfter().MatchString(at.after) || keysBefore().MatchString(at.before) && keysEnd().MatchString(at.after)
 	return []Use{at.Use}
+}
+
+// isPassedToRole reports whether the place is a property of an instance that a fact may disable. Such a property is a variable
+// that the role's passages use.
+func (s search) isPassedToRole(at place) bool {
+	return at.MayBeDisabled() && !at.passage.IsItem && len(s.findVariable(lastKey(at.passage))) > 0
 }
 
 // prepend makes the uses of a new name relative to the variable at the place.
@@ -222,7 +233,7 @@ func rateInJinja(uses []Use, n int) []Use {
 func (s search) isOfOtherResources(template *outside.Passage, keys []string) (isNamed bool) {
 	for n := range s.passages {
 		if p := &s.passages[n]; p != template && mayRender(p.Text, template.File) {
-			if p.State != outside.Pending || p.Line == 0 || slices.Equal(p.Keys[:max(0, len(p.Keys)-1)], keys) {
+			if p.State < outside.Pending || p.Line == 0 || slices.Equal(p.Keys[:max(0, len(p.Keys)-1)], keys) {
 				return false
 			}
 			isNamed = true

@@ -17,7 +17,7 @@ func Unevaluated(all []outside.Passage, files []string, read func(name string) [
 	for _, p := range all {
 		switch name, _ := findName(&p); {
 		case p.State == outside.Finished:
-		case p.State == outside.Pending || name == "":
+		case p.State >= outside.Pending || name == "":
 			list = append(list, p)
 		default:
 			byName[name] = append(byName[name], p)

@@ -205,13 +205,15 @@ func (f *entryFilter) addUses(set *entrySet, keys []mapuse.Key) (isSent bool) {
 	}
 	set.isUnseen = f.found.NeedsHost
 	for _, use := range f.uses[variable] {
-		switch reach := use.Reach(keys); {
+		reach := use.Reach(keys)
+		mayReadNothing := use.MayBeDisabled() && reach != mapuse.Computed // although the probe or the loop has the entry
+		switch {
 		case reach == mapuse.None:
 		case reach == mapuse.Named:
 			return true
-		case use.Probe != mapuse.Probe{}:
+		case use.Probe != mapuse.Probe{} && !mayReadNothing:
 			set.probes = append(set.probes, use.Probe)
-		case reach == mapuse.Looped:
+		case reach == mapuse.Looped && !mayReadNothing:
 			return true
 		case set.use.Text == "":
 			set.use, set.isUnseen = use, true
@@ -245,7 +247,7 @@ func (f *entryFilter) refuse(set *entrySet) *entryRefusal {
 			"that secret of another host is not sent to %[2]s, because no expression names that key",
 			describeUse(use), f.host.Name, named),
 		Suggestion: fmt.Sprintf("read only the host's own entry, %s; name each value that the host may get, as in %s; "+
-			"move the condition around a loop into the resource's when; "+
+			"replace the condition around a loop by a when that tests the inventory; "+
 			"or move each entry into the variables of its host, such as %s", variable+own+field, named, place),
 	}}
 }

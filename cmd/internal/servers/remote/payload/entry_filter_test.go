@@ -91,16 +91,32 @@ func TestWhichEntriesOfOtherHostsAHostGets(t *testing.T) {
 		{name: "the map as a whole behind a fact", resource: late, template: behindFact("{{ keys | to_json }}"), hasFact: true, want: refusesEntry},
 		{name: "a loop over the public keys", resource: `"/${each.key}": {for_each: "${var.keys}", content: "${each.value.public}"}`, want: public},
 		{
-			name: "such a loop beside a fact", resource: late, hasFact: true, want: public,
+			name: "such a loop beside a fact", resource: now, hasFact: true, want: public,
 			template: besideFact("{% for k in keys.values() %}{{ k.public }}{% endfor %}"),
 		},
 		{name: "a loop behind a fact", resource: now, template: behindFact(loop), hasFact: true, want: refusesEntry},
 		{
-			name: "the fact has moved into when", resource: now[:len(now)-1] + `, when: host.stage == "live"}`, hasFact: true, want: public,
-			template: "{% for k in keys.values() %}{{ k.public }}{% endfor %}",
+			name: "a loop in a resource that a fact enables", resource: now[:len(now)-1] + `, when: host.stage == "live"}`, hasFact: true,
+			template: loop, want: refusesEntry,
+		},
+		{name: "the whole map in such a resource", resource: `/out: {content: "${toJSON(var.keys)}", when: host.stage == "live"}`, hasFact: true, want: refusesEntry},
+		{name: "a named entry in such a resource", resource: `/out: {content: "${var.keys.db1.private}", when: host.stage == "live"}`, hasFact: true, want: "db1"},
+		{name: "a variable has the key in such a resource", resource: `/out: {content: "${var.keys[var.peer].private}", when: host.stage == "live"}`, hasFact: true, want: "db1"},
+		{name: "the own entry in such a resource", resource: late, template: "{{ keys[inventory_hostname].private }}", hasFact: true},
+		{
+			name: "a role that a fact enables", hasFact: true, want: "db1",
+			resource: content("") + "\n  - keyed: [a: {all: '${var.keys}', me: db1, when: host.stage == 'live'}]",
 		},
 		{
-			name: "a loop over a group", resource: late, hasFact: true, want: "web2",
+			name: "a for_each that a fact enables", hasFact: true, want: refusesEntry,
+			resource: `"/${each.key}": {for_each: "${var.keys}", when: host.stage == "live", content: "${each.value.private}"}`,
+		},
+		{
+			name: "a loop in a resource that the inventory enables", resource: now[:len(now)-1] + `, when: inventory.name == "web1"}`, hasFact: true,
+			template: besideFact("{% for k in keys.values() %}{{ k.public }}{% endfor %}"), want: public,
+		},
+		{
+			name: "a loop over a group", resource: now, hasFact: true, want: "web2",
 			template: besideFact("{% for h in groups['web'] %}{{ keys[h].private }}{% endfor %}"),
 		},
 		{name: "a role gets the map and reads the own entry", resource: content("") + "\n  - keyed: [a: {all: '${var.keys}', me: '${inventory.name}'}]", hasFact: true},
