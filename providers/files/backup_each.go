@@ -24,16 +24,13 @@ func BackUpEach(paths []string, dir string) error {
 	if err := admitCopies(paths, dir); err != nil {
 		return err
 	}
-	return backUpBatch(paths, dir, len(paths) <= maxSynced)
+	return BackUpAll(paths, dir)
 }
 
-// BackUpAll is like BackUpEach for files that are deleted afterwards. It ignores the Reserve, and syncs each copy if one
+// BackUpAll is like BackUpEach, but ignores the Reserve, for files that are deleted afterwards. It syncs each copy if one
 // sync of the file system may be less durable.
 func BackUpAll(paths []string, dir string) error {
-	return backUpBatch(paths, dir, len(paths) <= maxSynced || !hasReliableSyncfs(findExisting(dir)))
-}
-
-func backUpBatch(paths []string, dir string, syncsEach bool) error {
+	syncsEach := len(paths) <= maxSynced || !hasReliableSyncfs(findExisting(dir))
 	creatingDirs.Lock()
 	defer creatingDirs.Unlock()
 	b := &backupBatch{dir: dir, unsynced: unsyncedDirs{}, syncsEach: syncsEach}
