@@ -144,6 +144,8 @@ func decodeUnicode(text string) string {
 	})
 }
 
+var trailingComma = model.Pattern(`^,\s*[\]}]`)
+
 // next reads one token. at is the place that a syntax error names.
 func (r *reader) next(at *place) (jsontext.Token, error) {
 	token, err := r.tokens.ReadToken()
@@ -157,6 +159,9 @@ func (r *reader) next(at *place) (jsontext.Token, error) {
 	cause, excerpt := wrong.Err.Error(), r.begins(int(wrong.ByteOffset))
 	if strings.Contains(excerpt, "***") { // the cause quotes the start of the excerpt, without redaction
 		cause = "syntax error"
+	}
+	if trailingComma().Match(r.data[wrong.ByteOffset:]) {
+		cause = "JSON allows no comma after the last item"
 	}
 	return token, fmt.Errorf("the reply is not JSON: %s: %s, at byte %d, got %s", at, cause, wrong.ByteOffset, excerpt)
 }

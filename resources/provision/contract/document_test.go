@@ -29,7 +29,7 @@ func TestRead(t *testing.T) {
 		{"truncated in a number", `{"a": -`, "the reply ends in the middle of the JSON object, after 7 bytes, in $.a"},
 		{"truncated after a comma", `{"a": 1,`, "the reply ends in the middle of the JSON object, after 8 bytes, in $"},
 		{"truncated in an array", `{"a": [1`, "the reply ends in the middle of the JSON object, after 8 bytes, in $.a"},
-		{"a comma too many", `{"a": 1,}`, `the reply is not JSON: $: invalid character ',' at start of value, at byte 7, got ",}"`},
+		{"a comma too many", `{"a": 1,}`, `the reply is not JSON: $: JSON allows no comma after the last item, at byte 7, got ",}"`},
 		{"a comma too few", `{"a": 1 "b": 2}`, `the reply is not JSON: $: invalid character '"' after object value (expecting ',' or '}'), at byte 8, got "\"b\": 2}"`},
 		{"single quotes", `{'a': 1}`, `the reply is not JSON: $: invalid character '\'' at start of value, at byte 1, got "'a': 1}"`},
 		{"Python's repr", `{"a": True}`, `the reply is not JSON: $.a: invalid character 'T' at start of value, at byte 6, got "True}"`},
