@@ -74,8 +74,8 @@ func RateName(name string) Level {
 	return Plain
 }
 
-// maySuggestSecret is true for each name that one of the patterns for secrets matches. It spares the other names of the
-// environment these patterns, which would take a tenth of the time of a trivial task.
+// maySuggestSecret is true for each name that one of the patterns for secrets matches. Other names skip the
+// patterns, which are slow.
 func maySuggestSecret(name string) bool {
 	name = strings.ToLower(name)
 	return Mentions(name) || strings.Contains(name, "_pat") || strings.Contains(name, "jwt")

@@ -52,7 +52,7 @@
 //	the list of files that were sent to a host        0.2          server.record.isGuessed, server.isApplied
 //	whether a run was partial                         up to 0.4    model.RunRecord.IsWhole
 //	the paths that a failed command has left          up to 0.8    model.Remains.Paths
-//	their stamps; in 0.12, only of directories        up to 0.12   model.Remains.Stamps
+//	their stamps; 0.12 lacks them for directories     up to 0.12   model.Remains.Stamps
 //	the run that added a stored check                 up to 0.9    health.Questions.addedBy
 //	digests in place of secrets in input paths        up to 0.9    providers/inputs/secret_paths.go
 //	the directory of a command's outputs              up to 0.10   inputs.dirSuffix

@@ -1,6 +1,6 @@
 # Manifests that .ci/promises applies through a change, with the last release and with this tree.
 # A step without a manifest keeps the previous manifest.
-# The keys are those of sequence and step in cmd/settle/contract/release_test.go.
+# The keys are those of sequence and step in cmd/settle/e2e/contract/release_test.go.
 
 - name: removal
   setup: echo 'port = 1' >foreign.conf

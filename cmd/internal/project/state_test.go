@@ -7,7 +7,9 @@ import (
 	"testing"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/project/typetable"
 	"github.com/settle-cm/settle/manifests"
+	"github.com/settle-cm/settle/resources"
 )
 
 // openState returns the identity of the state that a command finds for a manifest, "path" for its path, and "-" after a refusal.
@@ -18,6 +20,7 @@ func openState(t *testing.T, text string, o LoadOptions) string {
 		t.Fatal(err)
 	}
 	o.SupplyHosts = func(manifests.Source, *manifests.Inputs) *exit.Refusal { return nil }
+	o.Shipped = typetable.Shipped{NewTable: resources.NewTable}
 	l := Load(t.Context(), path, o)
 	store, err := l.LocateState(t.TempDir())
 	if l.Failure != nil || err != nil {

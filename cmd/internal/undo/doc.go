@@ -30,7 +30,7 @@
 //	In which order are objects restored and refreshed?    sequence.go
 //	What does a hold contain?                             hold.go
 //	When does a hold end?                                 review.go, release_review.go
-//	What if a failure had stopped a part of the run?      ../supervisor/incomplete.go
+//	What if a failure had stopped a part of the run?      supervisor/incomplete.go
 //	What is a release?                                    release.go, neighbours.go
 //	What does a plan show about held resources?           findings.go
 //	What if one hold has several deployments?             split.go

@@ -25,7 +25,7 @@ type ReviewInput struct {
 // Review returns the reason why the hold ends, as a message fragment. If the hold continues, Review returns "", and removes
 // the resources that leave it. The caller handles --again.
 //
-// After the run, Supervisor.keep in ../supervisor/hold.go decides whether to delete an ended hold.
+// After the run, Supervisor.keep in supervisor/hold.go decides whether to delete an ended hold.
 func (h *Hold) Review(o ReviewInput) (reason string) {
 	switch {
 	case h.IsRetriedBy(o.Checkout.whole):

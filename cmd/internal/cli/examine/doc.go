@@ -5,6 +5,6 @@
 // code, timer.go checks the systemd timer, and repairs.go finds corrected drift.
 //
 // [FindFaults] runs the health checks ("questions") that the last apply stored, and writes only their results. ask.go runs
-// them through resources/questions.go, access.go repeats the `access` login test, and runs.go adds faults from past runs
+// them through resources/servers/questions.go, access.go repeats the `access` login test, and runs.go adds faults from past runs
 // and merges faults that share a cause.
 package examine
