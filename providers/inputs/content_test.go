@@ -26,7 +26,7 @@ func findAndRestart(t *testing.T, m *Memory, q Query) (Found, *Memory) {
 }
 
 func TestAnEditThatKeepsSizeAndTimeIsFound(t *testing.T) {
-	for _, size := range []int{1, chunkSize + 1, maxBuffered + 1} {
+	for _, size := range []int{1, chunkSize + 1} {
 		q := Query{ID: "exec#a", Dir: t.TempDir(), Patterns: []string{"*"}, Key: key}
 		path, content, m := filepath.Join(q.Dir, "a"), make([]byte, size), &Memory{}
 		for _, step := range []struct {
@@ -51,50 +51,52 @@ func TestAnEditThatKeepsSizeAndTimeIsFound(t *testing.T) {
 // The journals of earlier releases have these sums. The reader cannot be rewound, so a changed file is read only once.
 func TestTheSumIsAKeyedSHA256(t *testing.T) {
 	h := newHasher(key)
-	for _, row := range []struct{ size, expected int }{{0, 0}, {maxBuffered + 9, 0}, {5, 5}, {5, maxBuffered}} {
+	for _, row := range []struct{ size, expected int }{{0, 0}, {chunkSize + 9, 0}, {5, 5}, {5, chunkSize}} {
 		content, mac := bytes.Repeat([]byte("x"), row.size), hmac.New(sha256.New, key)
 		mac.Write(content)
-		f, known := file{quick: quickSum{1}}, file{quick: quickSum{2}}
-		err := h.sum(t.Context(), bytes.NewBuffer(content), int64(row.expected), &f, &known)
+		f := file{quick: quickSum{1}}
+		err := h.sum(t.Context(), bytes.NewBuffer(content), int64(row.expected), &f, nil)
 		if err != nil || f.sum != [sumLen]byte(mac.Sum(nil)) || f.quick == (quickSum{1}) {
 			t.Errorf("%+v: %+v, %v", row, f, err)
 		}
 	}
 }
 
-// A false stored sum survives only if SHA-256 is skipped.
-func TestAnEqualQuickSumKeepsTheStoredSum(t *testing.T) {
-	for name, row := range map[string]struct {
-		edit   func(*Memory, *Query, *list)
-		isKept bool
-	}{
-		"nothing differs":     {func(*Memory, *Query, *list) {}, usesQuickSums},
-		"another key":         {func(_ *Memory, q *Query, _ *list) { q.Key = []byte("other") }, false},
-		"another list":        {func(_ *Memory, _ *Query, l *list) { l.sum = sumList(key, l.files) }, false},
-		"a state from 0.9":    {func(m *Memory, q *Query, _ *list) { delete(m.lists, q.quickKey()) }, false},
-		"truncated quick sum": {func(m *Memory, q *Query, l *list) { m.remember(q.quickKey(), l.sum+"x") }, false},
-	} {
-		q := Query{ID: "exec#a", Dir: t.TempDir(), Patterns: []string{"*"}, Key: key}
-		write(t, q.Dir, "a", "b")
-		_, m := findAndRestart(t, &Memory{}, q)
-		l, _ := decodeList(m.recall(q.ID))
-		l.files[1].sum, l.files[1].stamp = [sumLen]byte{1}, stamp{}
-		row.edit(m, &q, &l)
-		m.remember(q.ID, encodeList(l))
-		if found, _ := findAndRestart(t, m, q); slices.Contains(found.Changes, "b changed") == row.isKept {
-			t.Errorf("%s: changes %q", name, found.Changes)
+func TestQuickSumsBelongToOneList(t *testing.T) {
+	stored := list{sum: "one", files: []file{{quick: quickSum{1}}, {}}}
+	text := encodeQuickSums(stored)
+	for _, row := range []struct {
+		sum, text string
+		want      quickSum
+	}{{"one", text, quickSum{1}}, {"two", text, quickSum{}}, {"one", text[:len(text)-1], quickSum{}}, {"one", "", quickSum{}}} {
+		l := list{sum: row.sum, files: make([]file, 2)}
+		if l.decodeQuickSums(row.text); l.files[0].quick != row.want {
+			t.Errorf("%+v: %v", row, l.files[0].quick)
 		}
+	}
+}
+
+func TestAQuickSumDependsOnKeyIDAndSize(t *testing.T) {
+	id := make([]byte, 20)
+	h := newHasher(key)
+	sums := map[quickSum]bool{h.sumID(id, 1): true, h.sumID(id, 2): true, newHasher([]byte("other")).sumID(id, 1): true}
+	for i := range id {
+		id[i]++
+		sums[h.sumID(id, 1)] = true
+	}
+	if len(sums) != 3+len(id) {
+		t.Errorf("only %d sums differ", len(sums))
 	}
 }
 
 // Each scan has its own hashers, so 300 builds would otherwise allocate 75 MB.
 func TestOnlyALargeFileNeedsALargeBuffer(t *testing.T) {
 	h := newHasher(key)
-	for _, size := range []int{5, maxBuffered} {
+	for _, size := range []int{5, chunkSize} {
 		if err := h.sum(t.Context(), bytes.NewReader(make([]byte, size)), int64(size), &file{}, nil); err != nil {
 			t.Fatal(err)
 		}
-		if isLarge := h.buffer.Cap() >= chunkSize; isLarge != (size == maxBuffered) {
+		if isLarge := h.buffer.Cap() >= chunkSize; isLarge != (size == chunkSize) {
 			t.Errorf("after a file of %d bytes, the buffer has %d", size, h.buffer.Cap())
 		}
 	}

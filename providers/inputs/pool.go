@@ -49,6 +49,13 @@ type span struct{ start, length int }
 type pool struct {
 	data   strings.Builder
 	starts map[string]int // by chunk
+
+	// recent has the latest results of store. Commands with the same inputs store the same list and the same quick sums in turns.
+	// More entries would keep more whole texts in memory.
+	recent [2]struct {
+		text   string
+		stored storedText
+	}
 }
 
 // store returns text in the form that the Memory keeps.
@@ -56,12 +63,19 @@ func (p *pool) store(text string) storedText {
 	if len(text) < minPooled {
 		return storedText{whole: text}
 	}
+	for _, r := range p.recent {
+		if r.text == text {
+			return r.stored
+		}
+	}
 	spans := p.add(text)
 	pieces := make([]string, len(spans))
 	for i, s := range spans {
 		pieces[i] = p.data.String()[s.start:][:s.length]
 	}
-	return storedText{pieces: pieces}
+	p.recent[1] = p.recent[0]
+	p.recent[0].text, p.recent[0].stored = text, storedText{pieces: pieces}
+	return p.recent[0].stored
 }
 
 // add appends the chunks of text that p lacks, and returns the spans of which text consists.

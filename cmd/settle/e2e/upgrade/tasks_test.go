@@ -20,7 +20,7 @@ func eachReleaseWithTasks(t *testing.T, test func(s site)) {
 	})
 }
 
-// Unpacking has given each file a new inode, so settle reads the files again and compares their BLAKE3 digests.
+// Unpacking has given each file a new inode, so settle reads the files again and compares their SHA-256 digests.
 func TestTheDigestsOfABuildAreKnown(t *testing.T) {
 	eachReleaseWithTasks(t, func(s site) {
 		before := s.changeTimes()
