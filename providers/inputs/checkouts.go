@@ -2,7 +2,9 @@ package inputs
 
 import (
 	"context"
+	"io/fs"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -45,29 +47,38 @@ func (m *Memory) openCheckouts() *checkouts {
 	return m.checkouts
 }
 
-// find returns the innermost checkout that contains dir, or nil. c may be nil.
-func (c *checkouts) find(ctx context.Context, dir string) *checkout {
+// find returns the innermost checkout that contains dir, or nil. listed has the entries of the directories that the walk
+// has read. c may be nil.
+func (c *checkouts) find(ctx context.Context, dir string, listed map[string][]fs.DirEntry) *checkout {
 	if c == nil {
 		return nil
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.findLocked(ctx, dir)
+	return c.findLocked(ctx, dir, listed)
 }
 
-func (c *checkouts) findLocked(ctx context.Context, dir string) *checkout {
+func (c *checkouts) findLocked(ctx context.Context, dir string, listed map[string][]fs.DirEntry) *checkout {
 	found, isKnown := c.byDir[dir]
 	if isKnown {
 		return found
 	}
-	if repository := gitindex.Open(dir); repository != nil {
+	if repository := openRepository(dir, listed[dir]); repository != nil {
 		found = &checkout{Repository: repository, prefix: strings.TrimSuffix(dir, "/") + "/", tracked: sync.OnceValue(repository.ReadIndex)}
 		found.unfiltered = sync.OnceValue(func() gitindex.Index { return found.tracked().Keep(c.listUnfiltered(ctx, dir)) })
 	} else if parent := filepath.Dir(dir); parent != dir {
-		found = c.findLocked(ctx, parent)
+		found = c.findLocked(ctx, parent, listed)
 	}
 	c.byDir[dir] = found
 	return found
+}
+
+// openRepository is like gitindex.Open, but needs no system call if the entries of dir are known, and lack .git.
+func openRepository(dir string, entries []fs.DirEntry) *gitindex.Repository {
+	if entries != nil && !slices.ContainsFunc(entries, func(e fs.DirEntry) bool { return e.Name() == ".git" }) {
+		return nil
+	}
+	return gitindex.Open(dir)
 }
 
 // findID returns the object id that git has recorded for the file at an absolute path with exactly this stamp, or nil.

@@ -27,6 +27,8 @@ type HiddenPath struct {
 	Path string // absolute
 	Base string // the absolute directory in which the pattern starts
 	View int    // the same number means that settle has changed no file in between
+
+	Reached []string // the absolute paths of all hidden directories that the command's patterns reach
 }
 
 // CoversHidden reports whether a glob ends in **, and so counts hidden files.
@@ -136,6 +138,12 @@ func (m *Memory) findHidden(ctx context.Context, q Query, s *scan) (Found, error
 // that git ignores, because such a directory is usually a tool's cache.
 func (m *Memory) listHiddenFiles(ctx context.Context, h *hiddenScan, visible []file) (files []file) {
 	w := &walker{Query: h.query, dirs: map[string][]fs.DirEntry{}}
+	var reached []string
+	for _, entry := range h.entries {
+		if entry.isDir {
+			reached = append(reached, path.Clean(absolute(w.Dir, entry.path)))
+		}
+	}
 	for queue := slices.Clip(h.entries); len(queue) > 0; queue = queue[1:] {
 		entry := queue[0]
 		name := path.Clean(absolute(w.Dir, entry.path))
@@ -143,7 +151,7 @@ func (m *Memory) listHiddenFiles(ctx context.Context, h *hiddenScan, visible []f
 		case hasPath(visible, entry.path):
 		case !entry.isDir:
 			files = append(files, file{path: entry.path})
-		case m.IsIgnored == nil || !m.IsIgnored(ctx, HiddenPath{name, path.Clean(absolute(w.Dir, entry.base)), h.view}):
+		case m.IsIgnored == nil || !m.IsIgnored(ctx, HiddenPath{name, path.Clean(absolute(w.Dir, entry.base)), h.view, reached}):
 			w.recordStateDir(entry.path)
 			below, _ := readDir(w.dirs, name) // the command cannot read an unreadable directory either
 			for _, next := range below {

@@ -21,7 +21,7 @@ const (
 // storedText is a value of the Memory. At most one field is set.
 type storedText struct {
 	whole  string
-	pieces []string // substrings of a pool
+	pieces []string // substrings of a pool, or one text from pool.keepUncut
 }
 
 func (t storedText) String() string {
@@ -50,12 +50,8 @@ type pool struct {
 	data   strings.Builder
 	starts map[string]int // by chunk
 
-	// recent has the latest results of store. Commands with the same inputs store the same list and the same quick sums in turns.
-	// More entries would keep more whole texts in memory.
-	recent [2]struct {
-		text   string
-		stored storedText
-	}
+	uncut      map[string][]string // the pieces of the texts that store has not cut, by text
+	uncutBytes int
 }
 
 // store returns text in the form that the Memory keeps.
@@ -63,19 +59,31 @@ func (p *pool) store(text string) storedText {
 	if len(text) < minPooled {
 		return storedText{whole: text}
 	}
-	for _, r := range p.recent {
-		if r.text == text {
-			return r.stored
-		}
+	if pieces := p.keepUncut(text); pieces != nil {
+		return storedText{pieces: pieces}
 	}
 	spans := p.add(text)
 	pieces := make([]string, len(spans))
 	for i, s := range spans {
 		pieces[i] = p.data.String()[s.start:][:s.length]
 	}
-	p.recent[1] = p.recent[0]
-	p.recent[0].text, p.recent[0].stored = text, storedText{pieces: pieces}
-	return p.recent[0].stored
+	return storedText{pieces: pieces}
+}
+
+// maxUncut is how many bytes of distinct texts a pool keeps without cutting them.
+const maxUncut = 4 << 20
+
+// keepUncut returns text as a single piece, or nil if maxUncut is used up. Memory.Encode cuts each distinct piece once, so the
+// equal lists of several commands are not cut for each command.
+func (p *pool) keepUncut(text string) []string {
+	if p.uncut[text] == nil && p.uncutBytes+len(text) <= maxUncut {
+		if p.uncut == nil {
+			p.uncut = map[string][]string{}
+		}
+		p.uncut[text] = []string{text}
+		p.uncutBytes += len(text)
+	}
+	return p.uncut[text]
 }
 
 // add appends the chunks of text that p lacks, and returns the spans of which text consists.

@@ -38,6 +38,7 @@ func addHeader(first string, body []byte) []byte {
 func TestStateGrowsWithFilesPlusCommands(t *testing.T) {
 	measure := func(count int) (stored, inMemory int) {
 		m, ids := loadText(nil), map[string]bool{}
+		m.pool.uncutBytes = maxUncut // so that both sizes are cut from their first list
 		for item := range count {
 			ids[fmt.Sprint(item)] = true
 			m.remember(fmt.Sprint(item), encodeItem(item, count))
@@ -55,6 +56,19 @@ func TestStateGrowsWithFilesPlusCommands(t *testing.T) {
 	stored, inMemory := measure(400)
 	if stored > 12*smallStored || inMemory > 12*smallInMemory {
 		t.Errorf("stored %d and %d bytes, in memory %d and %d", smallStored, stored, smallInMemory, inMemory)
+	}
+}
+
+func TestTheFirstListsAreKeptOnceAndUncut(t *testing.T) {
+	m, text := loadText(nil), encodeItem(0, 100)
+	m.remember("a", text)
+	m.remember("b", strings.Clone(text))
+	if m.pool.uncutBytes != len(text) || m.pool.data.Len() != 0 || m.recall("b") != text {
+		t.Errorf("two lists of %d bytes take %d uncut, and %d cut", len(text), m.pool.uncutBytes, m.pool.data.Len())
+	}
+	m.remember("c", strings.Repeat(text, maxUncut/len(text)))
+	if m.pool.uncutBytes != len(text) || m.pool.data.Len() == 0 {
+		t.Errorf("beyond the limit, %d bytes are uncut, and %d cut", m.pool.uncutBytes, m.pool.data.Len())
 	}
 }
 
