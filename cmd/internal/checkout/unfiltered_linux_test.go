@@ -74,7 +74,7 @@ var indexCases = []indexCase{
 	{"info/attributes", "new", "mkdir -p .git/info; lossy .git/info/attributes; echo y >f; renew", changed},
 	{"the global attributes", "new", "mkdir -p ~/.config/git; lossy ~/.config/git/attributes; echo y >f; renew", changed},
 	{"attributes in the system's configuration", "new", "git config --system core.attributesFile ~/a; lossy ~/a; echo y >f; renew", changed},
-	{"ident", `new "\$Id: $(printf %040d 0) \$\n"`, "echo 'f ident' >.gitattributes; again", changed},
+	{"ident", `new "\$Id: $(printf %040d 0) \$\n"`, "renew; echo 'f ident' >.gitattributes; rm f; git checkout -q f; tick; touch .git/index", changed},
 	{"working-tree-encoding", "new", "echo 'f working-tree-encoding=IBM037' >.gitattributes; again", changed},
 	{"LFS", "git init -q; git lfs install --local; git lfs track f; fill; save", "again", read},
 	{"LFS replaces a pointer", "git init -q; git lfs install --local; git lfs track f; fill; save; GIT_LFS_SKIP_SMUDGE=1 again", "again", changed},

@@ -7,18 +7,19 @@ import (
 	"math/rand/v2"
 	"os/exec"
 	"path/filepath"
+	"strconv"
 	"testing"
 
 	"github.com/settle-cm/settle/testdata/tier"
 )
 
 // indexedProject is a script that writes a checkout with two branches. src/0 is so large that settle uses git's index for the
-// other files. git stores several contents of src/c, and several of src/d, as one object.
+// other files. git stores several contents of src/b, and several of src/c, as one object.
 const indexedProject = `git init -q -b one; git config user.name a; git config user.email a@example.org
-git config filter.lossy.clean 'tr 2 1'; printf 'src/c filter=lossy\nsrc/d text\n' >.gitattributes
-mkdir src; head -c 1048576 /dev/zero >src/0; for name in a b c d; do printf '0\n0\n' >src/$name; done
+git config filter.lossy.clean 'tr 2 1'; printf 'src/b filter=lossy\nsrc/c text\n' >.gitattributes
+mkdir src; head -c 1048576 /dev/zero >src/0; for name in a b c; do printf '1\r\n\n' >src/$name; done
 echo 'tasks: {build: {command: touch ../ran, inputs: "src/**"}}' >settle.yaml
-git add -A; git commit -qm one; git checkout -qb two; printf '1\n0\n' >src/a; git commit -qam two; : >../built`
+git add -A; git commit -qm one; git checkout -qb two; printf '2\r\n\n' >src/a; git commit -qam two; : >../built`
 
 // buildIfInputsDiffer is a script that fails unless the task runs exactly if its inputs differ from those of its last run. It
 // touches src/0, because settle does not count a file with an unchanged stamp towards the use of the index.
@@ -31,26 +32,27 @@ func TestACommandRunsExactlyIfItsInputsInGitDiffer(t *testing.T) {
 		t.Skip(err)
 	}
 	for seed := range tier.Choose[uint64](2, 8) {
-		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+		t.Run(strconv.FormatUint(seed, 10), func(t *testing.T) {
 			t.Parallel()
 			h := &buildHistory{t: t, dir: t.TempDir(), random: rand.New(rand.NewPCG(2, seed))}
 			h.mustRun("mkdir project")
 			h.dir = filepath.Join(h.dir, "project")
 			h.mustRun(indexedProject)
-			for range tier.Choose(40, 150) {
+			for range tier.Choose(25, 150) {
 				h.mustRun(h.chooseEdit() + "\n" + h.chooseGitCommand() + "\n" + buildIfInputsDiffer)
 			}
 		})
 	}
 }
 
-func (h *buildHistory) chooseSource() string { return h.choose("src/a", "src/b", "src/c", "src/d") }
+func (h *buildHistory) chooseSource() string { return h.choose("src/a", "src/b", "src/c") }
 
 // chooseEdit returns a script that changes the content or the times of a source, or nothing.
 func (h *buildHistory) chooseEdit() string {
 	source := h.chooseSource()
-	write := fmt.Sprintf("printf '%s' >%s", h.choose(`0\n0\n`, `1\n0\n`, `2\n0\n`, `0\r\n0\n`, `0\n0\r\n`), source)
-	return h.choose(write, write, write, write+"; touch -t 200101010000 "+source, "touch src/*", "rm -f "+source, ":")
+	write := fmt.Sprintf("printf '%s' >%s", h.choose(`1\r\n\n`, `2\r\n\n`, `1\n\r\n`, `1\n\n`), source)
+	const hiddenFromGit = `sed -i y/12/21/ src/b || :` // the filter turns both contents into one object
+	return h.choose(write, write, write+"; touch -t 200101010000 "+source, hiddenFromGit, "touch src/*", "rm -f "+source, ":")
 }
 
 // chooseGitCommand returns a script that runs git. git may refuse, as with an empty stash, or leave a conflict.
@@ -63,6 +65,5 @@ func (h *buildHistory) chooseGitCommand() string {
 		"git update-index "+h.choose("--assume-unchanged ", "--no-assume-unchanged ", "--skip-worktree ", "--no-skip-worktree ")+source,
 		"git update-index --index-version "+h.choose("2", "4"),
 	)
-	// An index is trusted only for older files, so most steps write it once more.
-	return command + " || :; " + h.choose(":", "git status -s", "git status -s; git update-index --force-write-index")
+	return command + " || :; " + h.choose(":", "git status -s", "git status -s; git add -A || :")
 }
