@@ -20,9 +20,11 @@ func (d *decoder) noteProgress(frame eval.Frame, properties *yaml.Node, body *mo
 	for key, under := range parse.Pairs(properties) {
 		name := key.Value
 		isKnown := !isUndecided && !frame.File.IsJinja && body.Has(name) && !r.wrong[name] && name != "with" && name != "for_each"
-		switch {
-		case len(r.deciding) > 0 && (r.off == "" || lacksValue):
+		switch isConditional := len(r.deciding) > 0; {
+		case isConditional && (name == "when" || lacksValue && !isKnown):
 			d.notePending(frame, name, under, outside.Undecided)
+		case isConditional && r.off == "":
+			d.notePending(frame, name, under, outside.Conditional)
 		case lacksValue && !isKnown:
 			d.notePending(frame, name, under, outside.Pending)
 		default:
@@ -38,7 +40,7 @@ func (d *decoder) lacksValue(r *resource, isUndecided bool) bool {
 	return (waits || !d.env.IsForeign()) && (isUndecided || r.off == "" && len(r.wrong) > 0)
 }
 
-// notePending records a property that is not evaluated, and the template that it names.
+// notePending records a property that is not Finished, and the template that it names.
 func (d *decoder) notePending(frame eval.Frame, name string, under *yaml.Node, state outside.PassageState) {
 	d.env.NoteProperty(frame.File, under, state)
 	if under = parse.Target(under); (name == "jinja" || name == "template") && under.Kind == yaml.ScalarNode {
@@ -48,14 +50,9 @@ func (d *decoder) notePending(frame eval.Frame, name string, under *yaml.Node, s
 	}
 }
 
-// noteResult adds a resource or a check to outside.Progress.Digest. It omits the properties if a declared fact may disable the
-// resource, so that they do not count as read.
+// noteResult adds a resource or a check to outside.Progress.Digest.
 func (d *decoder) noteResult(frame eval.Frame, r *resource) {
-	switch {
-	case !d.env.TracksProgress():
-	case len(r.deciding) > 0:
-		d.env.NoteResult(frame.ID, r.off != "", nil)
-	default:
+	if d.env.TracksProgress() {
 		d.env.NoteResult(frame.ID, r.off != "", d.body.Values)
 	}
 }

@@ -37,10 +37,11 @@ type PassageState int
 
 // The values of PassageState.
 const (
-	Indirect  PassageState = iota // it is not a property of a resource, but for example the value of a variable
-	Finished                      // it is a property that is evaluated completely, or whose resource is disabled
-	Pending                       // it is a property or a template that needs an unknown value
-	Undecided                     // like Pending, and a declared fact decides whether its resource is enabled
+	Indirect    PassageState = iota // it is not a property of a resource, but for example the value of a variable
+	Finished                        // it is a property that is evaluated completely, or whose resource is disabled
+	Conditional                     // like Finished, but a declared fact decides whether its resource is enabled
+	Pending                         // it is a property or a template that needs an unknown value
+	Undecided                       // it is both Conditional and Pending
 )
 
 // ListPassages returns the scalars of a file, with the state Indirect.

@@ -84,7 +84,12 @@ func (u Use) Reach(path []Key) Reach {
 }
 
 // MayBeDisabled reports whether a declared fact decides if the resource with the use is enabled.
-func (u Use) MayBeDisabled() bool { return u.passage != nil && u.passage.State == outside.Undecided }
+func (u Use) MayBeDisabled() bool {
+	return u.IsEvaluated() || u.passage != nil && u.passage.State == outside.Undecided
+}
+
+// IsEvaluated reports whether the load has evaluated the use as if its resource were enabled.
+func (u Use) IsEvaluated() bool { return u.passage != nil && u.passage.State == outside.Conditional }
 
 // CountSelectors returns how many keys of an entry's path the use selects.
 func (u Use) CountSelectors() int { return len(u.selectors) }
@@ -149,13 +154,11 @@ func (s search) follow(at place) []Use {
 	isBare := bareBefore().MatchString(at.before) && bareAfter().MatchString(at.after)
 	set, loop := setBefore().FindStringSubmatch(at.before), loopBefore().FindStringSubmatch(at.before)
 	values := valuesAfter().FindStringSubmatch(at.after)
-	switch alias, isWhole := findName(at.passage); {
+	switch alias, isWhole := s.findAlias(at); {
 	case isBare && !at.passage.IsItem && lastKey(at.passage) == "for_each":
 		return s.followForEach(at)
 	case isBare && isWhole:
 		return at.prepend(s.findVariable(alias))
-	case isBare && s.isPassedToRole(at):
-		return at.prepend(s.findVariable(lastKey(at.passage)))
 	case isBare && alias != "": // the result is a part of a variable, so it does not show which entries are read
 		at.Probe = Probe{}
 	case set != nil && tagEnd().MatchString(at.after):
@@ -168,10 +171,13 @@ func (s search) follow(at place) []Use {
 	return []Use{at.Use}
 }
 
-// isPassedToRole reports whether the place is a property of an instance that a fact may disable. Such a property is a variable
-// that the role's passages use.
-func (s search) isPassedToRole(at place) bool {
-	return at.MayBeDisabled() && !at.passage.IsItem && len(s.findVariable(lastKey(at.passage))) > 0
+// findAlias is like findName, but also returns the property of an instance that a fact may disable. Such a property is a
+// variable that the role's passages use.
+func (s search) findAlias(at place) (name string, isWhole bool) {
+	if key := lastKey(at.passage); at.MayBeDisabled() && !at.passage.IsItem && key != "for_each" && len(s.findVariable(key)) > 0 {
+		return key, true
+	}
+	return findName(at.passage)
 }
 
 // prepend makes the uses of a new name relative to the variable at the place.
@@ -233,7 +239,7 @@ func rateInJinja(uses []Use, n int) []Use {
 func (s search) isOfOtherResources(template *outside.Passage, keys []string) (isNamed bool) {
 	for n := range s.passages {
 		if p := &s.passages[n]; p != template && mayRender(p.Text, template.File) {
-			if p.State < outside.Pending || p.Line == 0 || slices.Equal(p.Keys[:max(0, len(p.Keys)-1)], keys) {
+			if p.State < outside.Conditional || p.Line == 0 || slices.Equal(p.Keys[:max(0, len(p.Keys)-1)], keys) {
 				return false
 			}
 			isNamed = true

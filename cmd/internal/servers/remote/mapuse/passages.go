@@ -9,15 +9,15 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Unevaluated returns the passages that the host may evaluate differently from the load: the pending passages, and the
-// variables and files that they mention, directly or indirectly. files are the names of the other files that the host
+// Unevaluated returns the passages that the host may evaluate differently from the load: the conditional and the pending
+// passages, and the variables and files that the pending passages mention, directly or indirectly. files are the names of the other files that the host
 // gets, and read returns the passages of one.
 func Unevaluated(all []outside.Passage, files []string, read func(name string) []outside.Passage) (list []outside.Passage) {
 	byName := map[string][]outside.Passage{}
 	for _, p := range all {
 		switch name, _ := findName(&p); {
 		case p.State == outside.Finished:
-		case p.State >= outside.Pending || name == "":
+		case p.State != outside.Indirect || name == "":
 			list = append(list, p)
 		default:
 			byName[name] = append(byName[name], p)
@@ -26,6 +26,9 @@ func Unevaluated(all []outside.Passage, files []string, read func(name string) [
 	files = slices.Clone(files)
 	for n := 0; n < len(list); n++ {
 		p := list[n]
+		if p.State == outside.Conditional { // the load has evaluated what it mentions
+			continue
+		}
 		for _, name := range listNames(&p) {
 			list = append(list, byName[name]...)
 			delete(byName, name)

@@ -67,6 +67,8 @@ type entrySet struct {
 	use      mapuse.Use     // the cause of isUnseen; zero for a file on the host
 	isUnseen bool           // a use that the load has not evaluated may read the entries without naming them
 	isOfHost bool           // the entries belong to other hosts, and not to groups
+
+	isConditional bool // use reads all entries, but a declared fact may disable its resource
 }
 
 // choose returns the ids of the entries among paths that the host does not get. load predicts the host's loads without
@@ -93,7 +95,7 @@ func (f *entryFilter) choose(paths [][]string, load func(withheld []string) []*i
 			t.withholdUnread(set.ids, set.probes)
 		}
 		// An unseen use is harmless if the evaluated expressions read every entry anyway.
-		if set.isUnseen && len(t.withheld) > before && f.payload.mayRefuseEntries() {
+		if (set.isConditional || set.isUnseen && len(t.withheld) > before) && f.payload.mayRefuseEntries() {
 			return nil, f.refuse(set)
 		}
 	}
@@ -162,7 +164,7 @@ func (f *entryFilter) listSets(paths [][]string) (sets []*entrySet) {
 		if f.isBlind && f.addUses(&set, keys) {
 			continue
 		}
-		key := fmt.Sprint(outside.JoinPath(pattern), set.probes, set.isUnseen, set.isOfHost)
+		key := fmt.Sprint(outside.JoinPath(pattern), set.probes, set.isUnseen, set.isOfHost, set.isConditional)
 		if byPattern[key] == nil {
 			byPattern[key] = &set
 		}
@@ -205,15 +207,16 @@ func (f *entryFilter) addUses(set *entrySet, keys []mapuse.Key) (isSent bool) {
 	}
 	set.isUnseen = f.found.NeedsHost
 	for _, use := range f.uses[variable] {
-		reach := use.Reach(keys)
-		mayReadNothing := use.MayBeDisabled() && reach != mapuse.Computed // although the probe or the loop has the entry
-		switch {
+		switch reach := use.Reach(keys); {
 		case reach == mapuse.None:
 		case reach == mapuse.Named:
 			return true
-		case use.Probe != mapuse.Probe{} && !mayReadNothing:
+		case use.MayBeDisabled() && reach != mapuse.Computed:
+			set.use, set.isUnseen, set.isConditional = use, true, true
+		case use.IsEvaluated():
+		case use.Probe != mapuse.Probe{}:
 			set.probes = append(set.probes, use.Probe)
-		case reach == mapuse.Looped && !mayReadNothing:
+		case reach == mapuse.Looped:
 			return true
 		case set.use.Text == "":
 			set.use, set.isUnseen = use, true
@@ -247,7 +250,7 @@ func (f *entryFilter) refuse(set *entrySet) *entryRefusal {
 			"that secret of another host is not sent to %[2]s, because no expression names that key",
 			describeUse(use), f.host.Name, named),
 		Suggestion: fmt.Sprintf("read only the host's own entry, %s; name each value that the host may get, as in %s; "+
-			"replace the condition around a loop by a when that tests the inventory; "+
+			"replace the condition around a loop by a when that tests only the inventory; "+
 			"or move each entry into the variables of its host, such as %s", variable+own+field, named, place),
 	}}
 }
@@ -278,13 +281,16 @@ func spellPath(path []string) string {
 // maxTemplate is the size of the largest unread file that listUnevaluated searches.
 const maxTemplate = 1 << 20
 
+// unevaluatedStates has the state that an evaluated passage gets if its result cannot be trusted.
+var unevaluatedStates = map[outside.PassageState]outside.PassageState{outside.Finished: outside.Pending, outside.Conditional: outside.Undecided}
+
 // listUnevaluated returns the passages that the host may evaluate differently from the load.
 func (p *Payload) listUnevaluated(found *inspection, pack *site.Pack) []outside.Passage {
 	all, isLoaded := slices.Clone(found.Progress.Passages), map[string]bool{}
 	for n := range all {
 		isLoaded[filepath.Clean(all[n].File)] = true
-		if found.lacksFact && all[n].State == outside.Finished { // the load has used a wrong value for the fact
-			all[n].State = outside.Pending
+		if state, isEvaluated := unevaluatedStates[all[n].State]; isEvaluated && found.lacksFact { // the load has used a wrong value
+			all[n].State = state
 		}
 		if file, isOpened := found.opened[site.Digest([]byte(all[n].Text))]; isOpened && all[n].Line == 0 { // an encrypted template
 			all[n].Text = string(file.text)

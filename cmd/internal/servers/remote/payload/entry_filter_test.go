@@ -102,6 +102,7 @@ func TestWhichEntriesOfOtherHostsAHostGets(t *testing.T) {
 		{name: "the whole map in such a resource", resource: `/out: {content: "${toJSON(var.keys)}", when: host.stage == "live"}`, hasFact: true, want: refusesEntry},
 		{name: "a named entry in such a resource", resource: `/out: {content: "${var.keys.db1.private}", when: host.stage == "live"}`, hasFact: true, want: "db1"},
 		{name: "a variable has the key in such a resource", resource: `/out: {content: "${var.keys[var.peer].private}", when: host.stage == "live"}`, hasFact: true, want: "db1"},
+		{name: "a template computes the key in such a resource", resource: late, template: "{{ keys[peer].private }}", hasFact: true, want: "db1"},
 		{name: "the own entry in such a resource", resource: late, template: "{{ keys[inventory_hostname].private }}", hasFact: true},
 		{
 			name: "a role that a fact enables", hasFact: true, want: "db1",
