@@ -12,7 +12,8 @@ import (
 )
 
 // indexFunctions are for the scripts of an indexCase. The large file comes first, so that settle uses the index for f.
-// tick waits until a new file gets a later time. renew gives f new times that git records, as in a fresh checkout.
+// tick waits until a new file gets a later time. renew gives f new times that git records, as in a fresh checkout. lossy
+// names its filter lfs, because settle uses no index if another filter is configured.
 const indexFunctions = `
 	tick() { touch ~/before; until touch ~/after; [ "$(find ~/after -newer ~/before)" ]; do :; done; }
 	fill() { head -c 1048576 /dev/zero >big; printf "${1:-x\n}" >f; touch -t 200101010000 big f; }
@@ -20,7 +21,7 @@ const indexFunctions = `
 	new() { git init -q; fill "$@"; save; }
 	renew() { touch -t 200201010000 big f; tick; git update-index -q --refresh || :; }
 	again() { rm f; git checkout -q f; renew; }
-	lossy() { git config filter.lossy.clean 'tr y x'; echo 'f filter=lossy' >"$1"; }
+	lossy() { git config filter.lfs.clean 'tr y x'; echo 'f filter=lfs' >"$1"; }
 `
 
 // indexCase runs setUp before the first search for inputs, and change before the second. Both start in the directory work.
@@ -69,8 +70,9 @@ var indexCases = []indexCase{
 
 	{"a filter", "new", "lossy .gitattributes; save; echo y >f; renew", changed},
 	{"a filter for other files", "new; echo '*.png filter=lfs' >.gitattributes; save", "renew", skipped},
+	{"a configured filter other than LFS", "new; git config filter.own.smudge cat", "renew", read},
 	{"a filter in an untracked file", "new", "lossy .gitattributes; echo y >f; renew", changed},
-	{"a filter in a macro", "new", `lossy .gitattributes; printf '[attr]m filter=lossy\nf m\n' >.gitattributes; echo y >f; renew`, changed},
+	{"a filter in a macro", "new", `lossy .gitattributes; printf '[attr]m filter=lfs\nf m\n' >.gitattributes; echo y >f; renew`, changed},
 	{"info/attributes", "new", "mkdir -p .git/info; lossy .git/info/attributes; echo y >f; renew", changed},
 	{"the global attributes", "new", "mkdir -p ~/.config/git; lossy ~/.config/git/attributes; echo y >f; renew", changed},
 	{"attributes in the system's configuration", "new", "git config --system core.attributesFile ~/a; lossy ~/a; echo y >f; renew", changed},

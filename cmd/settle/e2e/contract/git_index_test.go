@@ -14,9 +14,10 @@ import (
 )
 
 // indexedProject is a script that writes a checkout with two branches. src/0 is so large that settle uses git's index for the
-// other files. git stores several contents of src/b, and several of src/c, as one object.
+// other files. git stores several contents of src/b, and several of src/c, as one object. The filter is named lfs,
+// because settle uses no index if another filter is configured.
 const indexedProject = `git init -q -b one; git config user.name a; git config user.email a@example.org
-git config filter.lossy.clean 'tr 2 1'; printf 'src/b filter=lossy\nsrc/c text\n' >.gitattributes
+git config filter.lfs.clean 'tr 2 1'; printf 'src/b filter=lfs\nsrc/c text\n' >.gitattributes
 mkdir src; head -c 1048576 /dev/zero >src/0; for name in a b c; do printf '1\r\n\n' >src/$name; done
 echo 'tasks: {build: {command: touch ../ran, inputs: "src/**"}}' >settle.yaml
 git add -A; git commit -qm one; git checkout -qb two; printf '2\r\n\n' >src/a; git commit -qam two; : >../built`
@@ -37,9 +38,10 @@ func TestACommandRunsExactlyIfItsInputsInGitDiffer(t *testing.T) {
 			h := &buildHistory{t: t, dir: t.TempDir(), random: rand.New(rand.NewPCG(2, seed))}
 			h.mustRun("mkdir project")
 			h.dir = filepath.Join(h.dir, "project")
-			h.mustRun(indexedProject)
+			const ownConfig = "export GIT_CONFIG_NOSYSTEM=1\n" // the system may configure the real LFS
+			h.mustRun(ownConfig + indexedProject)
 			for range tier.Choose(25, 150) {
-				h.mustRun(h.chooseEdit() + "\n" + h.chooseGitCommand() + "\n" + buildIfInputsDiffer)
+				h.mustRun(ownConfig + h.chooseEdit() + "\n" + h.chooseGitCommand() + "\n" + buildIfInputsDiffer)
 			}
 		})
 	}
