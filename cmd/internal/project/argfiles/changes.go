@@ -75,16 +75,6 @@ func (r *Files) Freeze(paths []string) {
 	}
 }
 
-// MayChange reports whether a load has listed a directory or read a file that Refresh compares.
-func (r *Files) MayChange() bool {
-	for a := range r.results {
-		if _, isRead := r.Read[a.path]; a.kind == accessList || a.kind == accessRead && isRead {
-			return true
-		}
-	}
-	return false
-}
-
 // Refresh repeats the accesses of all loads so far, and updates Read and Version. It reports whether a file in Read has
 // changed.
 func (r *Files) Refresh() (hasRewritten bool) {
@@ -112,8 +102,8 @@ func (r *Files) Refresh() (hasRewritten bool) {
 func (r *Files) readAgain(path string) (hasChanged bool) {
 	previous, wasRead := r.Read[path]
 	if !wasRead {
-		_, _ = r.include(path) // the next load reports the error
-		return false
+		_, err := r.include(path) // the next load reports the error
+		return err == nil
 	}
 	if _, err := os.Stat(path); errors.Is(err, fs.ErrNotExist) {
 		return false

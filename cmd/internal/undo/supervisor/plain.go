@@ -13,7 +13,7 @@ func (s *Supervisor) isPlainTask() bool {
 	if !s.run.Rules.SkipsPlainUndo || whole.Access != nil || len(whole.Checks) > 0 {
 		return false
 	}
-	if p := s.run.Project; p.Facts.HasAny() || p.Files.MayChange() {
+	if p := s.run.Project; p.Facts.HasAny() || len(p.Files.Listed) > 0 {
 		return false // a step may change a `for_each`, so a later load may add a restorable resource
 	}
 	return !slices.ContainsFunc(whole.Resources, mayBeRestored)
