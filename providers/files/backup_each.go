@@ -79,7 +79,7 @@ func findExisting(dir string) string {
 	return dir
 }
 
-// backupBatch is one call of backUpBatch.
+// backupBatch is one call of BackUpAll.
 type backupBatch struct {
 	dir       string
 	index     indexLines
