@@ -20,17 +20,25 @@ func (d *decoder) noteProgress(frame eval.Frame, properties *yaml.Node, body *mo
 	for key, under := range parse.Pairs(properties) {
 		name := key.Value
 		isKnown := !isUndecided && !frame.File.IsJinja && body.Has(name) && !r.wrong[name] && name != "with" && name != "for_each"
-		switch isConditional := len(r.deciding) > 0; {
-		case isConditional && (name == "when" || lacksValue && !isKnown):
-			d.notePending(frame, name, under, outside.Undecided)
-		case isConditional && r.off == "":
-			d.notePending(frame, name, under, outside.Conditional)
-		case lacksValue && !isKnown:
-			d.notePending(frame, name, under, outside.Pending)
-		default:
-			d.env.NoteProperty(frame.File, under, outside.Finished)
+		if state := r.chooseState(name, lacksValue && !isKnown); state == outside.Finished {
+			d.env.NoteProperty(frame.File, under, state)
+		} else {
+			d.notePending(frame, name, under, state)
 		}
 	}
+}
+
+// chooseState returns the state of a property of r. isUnknown means that the property lacks a value.
+func (r *resource) chooseState(name string, isUnknown bool) outside.PassageState {
+	switch isConditional := len(r.deciding) > 0; {
+	case isConditional && (name == "when" || isUnknown):
+		return outside.Undecided
+	case isConditional && r.off == "":
+		return outside.Conditional
+	case isUnknown:
+		return outside.Pending
+	}
+	return outside.Finished
 }
 
 // lacksValue reports whether a resource is incomplete. If a foreign load lacks only built-in facts, a later load with those

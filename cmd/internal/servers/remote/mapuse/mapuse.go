@@ -215,7 +215,7 @@ func (s search) followForEach(at place) []Use {
 	for n := range s.passages {
 		p := &s.passages[n]
 		isOwn := p.File == at.File && (isDefault(p) || len(p.Keys) >= len(own) && slices.Equal(p.Keys[:len(own)], own))
-		if isOwn && lastKey(p) == "when" && strings.Contains(p.Text, "each.") {
+		if isOwn && lastKey(p) == "when" && strings.Contains(p.Text, "each.") && p.State != outside.Undecided {
 			every.reach = Computed
 		}
 		if isOwn || p.IsJinja || p.Line == 0 && !s.isOfOtherResources(p, own) {

@@ -10,8 +10,8 @@ import (
 )
 
 // Unevaluated returns the passages that the host may evaluate differently from the load: the conditional and the pending
-// passages, and the variables and files that the pending passages mention, directly or indirectly. files are the names of the other files that the host
-// gets, and read returns the passages of one.
+// passages, and the variables and files that the pending passages mention, directly or indirectly. files are the names of
+// the other files that the host gets, and read returns the passages of one.
 func Unevaluated(all []outside.Passage, files []string, read func(name string) []outside.Passage) (list []outside.Passage) {
 	byName := map[string][]outside.Passage{}
 	for _, p := range all {

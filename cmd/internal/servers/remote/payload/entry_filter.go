@@ -248,18 +248,21 @@ func (f *entryFilter) refuse(set *entrySet) *entryRefusal {
 		Pos: cmp.Or(use.Pos, model.Pos{File: filepath.Base(f.payload.Path)}),
 		Message: fmt.Sprintf("%s depends on a value that is available only on %s, such as a declared fact, and may read %s; "+
 			"that secret of another host is not sent to %[2]s, because no expression names that key",
-			describeUse(use), f.host.Name, named),
+			set.describeUse(), f.host.Name, named),
 		Suggestion: fmt.Sprintf("read only the host's own entry, %s; name each value that the host may get, as in %s; "+
 			"replace the condition around a loop by a when that tests only the inventory; "+
 			"or move each entry into the variables of its host, such as %s", variable+own+field, named, place),
 	}}
 }
 
-func describeUse(use mapuse.Use) string {
-	if use.Text == "" {
+func (set *entrySet) describeUse() string {
+	switch {
+	case set.use.Text == "":
 		return "a file on the host"
+	case set.isConditional:
+		return "the when of the resource with " + set.use.Text
 	}
-	return "the code around " + use.Text
+	return "the code around " + set.use.Text
 }
 
 var identifier = model.Pattern(`^[A-Za-z_]\w*$`)

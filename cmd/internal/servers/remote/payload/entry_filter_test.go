@@ -109,6 +109,10 @@ func TestWhichEntriesOfOtherHostsAHostGets(t *testing.T) {
 			resource: content("") + "\n  - keyed: [a: {all: '${var.keys}', me: db1, when: host.stage == 'live'}]",
 		},
 		{
+			name: "a for_each whose item a fact selects", hasFact: true, want: refusesEntry,
+			resource: `"/${each.key}": {for_each: "${var.keys}", when: each.key == host.stage, content: "${each.value.private}"}`,
+		},
+		{
 			name: "a for_each that a fact enables", hasFact: true, want: refusesEntry,
 			resource: `"/${each.key}": {for_each: "${var.keys}", when: host.stage == "live", content: "${each.value.private}"}`,
 		},
