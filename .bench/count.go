@@ -16,7 +16,14 @@ import (
 type counts struct{ programs, opens, syncs int }
 
 // countedMore maps cases that may exceed the last release's counts to the reason. Empty it after a release.
-var countedMore = map[string]string{}
+var countedMore = map[string]string{
+	"sources-fresh": "two calls of git find the filtered files, so that the index can identify the others",
+	"steps-fact":    runsInBash,
+	"steps-file":    runsInBash,
+	"steps-line":    runsInBash,
+}
+
+const runsInBash = "each step runs in bash, which opens more libraries and locale files than sh"
 
 // trace returns p's command line wrapped in strace, which writes its counts to file.
 func (p *program) trace(file string) []string {
