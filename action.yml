@@ -9,33 +9,44 @@ inputs:
   version:
     description: >-
       the release to download, such as 1.2.3, or source to build the code of this action. Default: settle in PATH, else
-      the release of the tag by which the action is used, else a build
+      the release of the tag by which the action is used, else a build in every job. To download from a mirror, set
+      SETTLE_RELEASES to its URL, without the version directory. A self-hosted runner needs version 2.327.1 or later
     default: ""
   checksum:
     description: >-
-      the SHA-256 of the release's archive for this runner. With it, the action runs that release or fails. Default: the
-      checksum in the release's SHA256SUMS
+      the SHA-256 of the release's archive for this runner, with or without sha256:. With it, the action runs that release
+      or fails. Default: the checksum in the release's SHA256SUMS
     default: ""
   command:
-    description: apply, plan, validate, task or undo. undo runs without a confirmation
+    description: >-
+      apply, plan, validate, task or undo. undo runs without a confirmation, and writes no annotations, summary or outputs
     default: apply
   manifest:
     description: the manifest, or several, separated by spaces. task and undo take one
     default: settle.yaml
   args:
-    description: more flags, separated by spaces, such as --report html=settle.html. For task, also the names and their values
+    description: >-
+      more flags, split at spaces and without quoting, such as --report html=settle.html. For task, also the names and
+      their values, as in deploy tag=v2
     default: ""
   plan:
     description: >-
       the file of a saved plan. The command plan writes it, and apply does exactly that or exits 69. Over ssh it is one
-      file for all hosts
+      file for all hosts. Apply it on the ref that made it; a pull request counts as its base branch
     default: ""
   state-key:
     description: >-
       keep the state in the cache under this name. Every command except plan and validate saves it, also after a failure.
       For runners that are discarded after the job; a machine that settle manages keeps its state itself. Without a cache,
       reloads and subscribers of files run once more, unless the manifest sets on_missing_state. Pull requests can read
-      the cache, so settle keeps secrets out of the state
+      the cache, so settle keeps secrets out of the state.
+
+      Give each manifest, and each job of a matrix, its own key. With a --state-dir below .settle-state, the action cannot
+      detect an outdated state.
+
+      While settle runs, the state is in RUNNER_TEMP, unless args or plan names .settle-state. Between steps it is
+      .settle-state in the checkout, so exclude it from what a later step publishes. Such a step can read it with
+      --state-dir .settle-state, but its changes are not saved
     default: ""
   stream:
     description: >-
@@ -45,7 +56,11 @@ inputs:
   as-root:
     description: >-
       true runs settle as root, with the job's variables and PATH. It needs sudo without a password, and cannot be combined
-      with state-key. Saved plans and reports belong to the runner's user
+      with state-key. For root on other hosts, put --sudo in args instead. Saved plans and reports belong to the runner's user. Other new files in the checkout belong to root,
+      and the next job may be unable to delete them.
+
+      HOME, USER and LOGNAME are root's, so the state is in /var/lib/settle, and the default key of encrypted values is in
+      root's home. SETTLE_IDENTITY names another key
     default: "false"
 
 outputs:

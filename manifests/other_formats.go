@@ -19,7 +19,7 @@ const seeTopic = `to convert it, see settle help `
 func (r keyReader) refuseOtherFormat(n *yaml.Node) bool {
 	if n.Kind == yaml.SequenceNode {
 		if isPlaybook(n) {
-			r.file.Refuse(r.sink, n, "this looks like an Ansible playbook, not a manifest", seeTopic+"server-migrating")
+			r.file.Refuse(r.sink, n, "this looks like an Ansible playbook, not a manifest", seeTopic+"from-ansible")
 			return true
 		}
 		return false

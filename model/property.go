@@ -1,7 +1,7 @@
 package model
 
 // Property is one property of a resource type, or one key of the manifest. The
-// decoder, the schema, explain, the tables of properties.md and completion are all
+// decoder, the schema, explain, the generated pages and completion are all
 // made from it.
 type Property struct {
 	Name    string
@@ -87,7 +87,11 @@ var Common = []Property{
 After a rename, give the old name as alias. Refreshes owed to the old name, and the record of an unfinished attempt, then apply to the renamed resource.`,
 		Example: "reload-httpd"},
 	{Name: "for_each", Kind: AnyValue, Meaning: "a list or a map: one resource for each of its items, with ${each.key}, ${each.value} and ${each.stem}",
-		More:    `In a list the key is the item's number, from 0. In a map it is the item's key. The stem is the value without its last extension: src/main for src/main.c. Names must differ, so use one of these values in the name. References use the resulting names, or a * for all of them: file#site-*. When a when without each is false, the list need not exist. ${files("sites/*.conf")} lists the files of the project that match a pattern; write files(PATTERN, []) if there may be none.`,
+		More: `In a list the key is the item's number, from 0. In a map it is the item's key. The stem is the value without its last extension: src/main for src/main.c. Names must differ, so use one of these values in the name. References use the resulting names, or a * for all of them: file#site-*. When a when without each is false, the list need not exist. ${files("sites/*.conf")} lists the files of the project that match a pattern; write files(PATTERN, []) if there may be none. The directory has to exist, unless a file in it is listed in advance.
+
+files() lists a path under generates in advance if it has an extension and no wildcard, and its command is enabled and stands above the loop. So a directory such as conf.d counts as a file until it exists. A command inside a role instance counts only for a loop in that instance. A command with on_request counts only if the items have on_request too, and they run it only if they require it by name.
+
+A path under creates also needs the command's plain id in the loop's require, a command without onlyif, unless and refreshonly, and a pattern that does not end in *. Nothing is listed in advance if the loop's template or jinja depends on the item.`,
 		Example: "[web1, web2]"},
 	{Name: "description", Kind: Text, Meaning: "shown by plan, list and reports", Example: "restart the web server"},
 	{Name: "tags", Kind: Lines, Meaning: "labels for --tags and --skip-tags",
@@ -136,7 +140,9 @@ Guards, validate and system programs such as useradd have the same limit, or fiv
 		Example: "true"},
 	{Name: "keep", Kind: Bool, Default: "false", Meaning: "leave what the resource creates on the machine when the resource leaves the manifest, also with prune", Example: "true"},
 	{Name: "own", Kind: Bool, Default: "false", Meaning: "let pruning remove the object also if settle has found it in place. On an instance it holds for all of its resources",
-		More:    `It takes effect with the next apply, and is no change. An apply without it gives the object back. It cannot stand in defaults, and keep wins over it.`,
+		More: `It takes effect with the next apply, and is no change. An apply without it gives the object back. It cannot stand in defaults, and keep wins over it.
+
+An owned line or block is removed even if it has replaced another line. An owned user is removed with the group of the same name. An owned service is stopped, and with enable: true also disabled. A file that belongs to a package cannot be owned. A rollback never removes an object that existed before the run.`,
 		Example: "true"},
 	{Name: "undo", Kind: Bool, Default: "true", Meaning: "with false, its change is not undone with the run. On an instance it holds for all of its resources", Example: "false"},
 	{Name: "ignore_failure", Kind: Bool, Default: "false", Meaning: "a failure is reported and ignored: dependents run, subscribers are not refreshed",

@@ -26,7 +26,7 @@ type checkCommand struct {
 	valueFlags
 	stateFlags
 	Name      string         `xor:"name" placeholder:"NAME" help:"The name of the manifest, on a machine that does not have its file."`
-	Declaring string         `xor:"name" placeholder:"ID" help:"In place of --name: the manifest that has this service, check or alert."`
+	Declaring string         `xor:"name" placeholder:"ID" help:"In place of --name: the manifest that has this service, check or alert. Among several, the one that was applied last."`
 	Output    string         `short:"o" enum:"text,json" default:"text" placeholder:"FORMAT" help:"Output format: text or json."`
 	Report    []publish.File `sep:"none" placeholder:"FORMAT=FILE" help:"Write the faults to a file for Prometheus: metrics=FILE."`
 	hostFlags
@@ -34,7 +34,9 @@ type checkCommand struct {
 
 // Help is shown by settle check --help.
 func (*checkCommand) Help() string {
-	return `Tests the checks, alerts, services and access that the last apply has stored, and inspects the run history. It prints a line for each fault. It takes no lock, and changes nothing. Without hosts it checks this machine. To find mistakes in a manifest, use settle validate or settle plan.
+	return `Tests the checks, alerts, services and access that the last apply has stored, and inspects the run history. It prints a line for each fault. It takes no lock, and writes only its results into the state. Without hosts it checks this machine. If the state directory is unusable, or another user may write to it, it runs no test and exits 1. To find mistakes in a manifest, use settle validate or settle plan.
+
+Up to 32 tests run at once. The checks of a type without parallel_checks run one after the other, sorted by id. A command that cannot start fails its test. If its directory is gone, it starts in /.
 
 Examples:
 

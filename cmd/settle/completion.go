@@ -29,7 +29,7 @@ func (c *completionCommand) run(a *app) []exit.Ending {
 
 // Help is shown by settle completion --help.
 func (*completionCommand) Help() string {
-	return `The script completes commands, flags and their values, and file names. It also completes the resources, tags and runs of the manifest on the command line. For that it reads the manifest. It runs nothing and writes nothing.
+	return `The script completes commands, flags and their values, and file names. It also completes the resources, tags and runs of the manifest on the command line. For that it reads the manifest. It runs nothing and writes nothing. An installed script keeps working after an upgrade. fish finds a script below /usr/local/share only if XDG_DATA_DIRS has that directory.
 
 Examples:
 

@@ -15,6 +15,9 @@ import (
 
 	"github.com/alecthomas/kong"
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/settle-cm/settle/cmd/internal/servers/builtin"
+	"github.com/settle-cm/settle/manifests"
 )
 
 var forMaintainers = []string{"CONTRIBUTING.md", "cmd/ARCHITECTURE.md", "testdata/README.md"}
@@ -182,11 +185,14 @@ func TestEveryPackageHasAComment(t *testing.T) {
 }
 
 // comingFrom lists the pages that name what other programs have.
-var comingFrom = []string{"cmd/settle/docs/migrating.md", "cmd/settle/docs/servers/server-migrating.md"}
+var comingFrom = []string{"cmd/settle/docs/migrating.md", "cmd/settle/docs/servers/from-ansible.md"}
 
 // In its tables of what becomes what the column of settle holds what a manifest may.
 func TestDocsNameProperties(t *testing.T) {
-	reference := commandTables() + serverTables()
+	known := map[string]bool{}
+	for _, p := range manifests.Explained(builtin.All.Types()) {
+		known[p.Name[strings.IndexByte(p.Name, '.')+1:]] = true
+	}
 	pages := docPages(t)
 	word := regexp.MustCompile(`^([a-z_]+)(?::|$)`)
 	n, ours := 0, -1
@@ -205,7 +211,7 @@ func TestDocsNameProperties(t *testing.T) {
 				if w == nil {
 					continue
 				}
-				if n++; !strings.Contains(reference, "| `"+w[1]+"` |") && !strings.Contains(reference, "## "+w[1]+"\n") {
+				if n++; !known[w[1]] {
 					t.Errorf("there is no property %q: %s", w[1], row)
 				}
 			}

@@ -54,14 +54,14 @@ type runFlags struct {
 
 	Undo  model.UndoMode `enum:",auto,manual,never" default:"" placeholder:"MODE" help:"auto (record the run, and undo it if it breaks a check, a service or the login), manual (only record) or never. Default: undo in the manifest, else auto."`
 	Again bool           `help:"Repeat changes that were undone. Also stop an old service again for a replacement that has failed."`
-	Older bool           `help:"Go on although this checkout lacks the commit that a host got last, and revert its changes."`
-	Adopt bool           `help:"Take over the state of another manifest with the same name, including its owed refreshes, or give a host its present name. A plan shows what that would prune."`
+	Older bool           `help:"Go on although this checkout lacks the commit that a host got last, and revert its changes. With --only or tags, the host still remembers the newer commit."`
+	Adopt bool           `help:"Take over the state of another manifest with the same name, including its owed refreshes, or give a host its present name. A plan shows what that would prune. With a saved plan, give it to both plan and apply."`
 
 	Follow bool `help:"This checkout is a branch that the host pulls: wait (exit 75) until it has the commit that a person applied, and then follow it wherever it moves."`
 
 	DetailedExitcode bool `help:"Exit 2 when apply changed something or plan found something to do."`
 
-	Stream *bool `help:"Print each line that a command writes, at once and after the name of its resource. Default: SETTLE_STREAM."`
+	Stream *bool `help:"Print each line that a command writes, at once and after the name of its resource. The output of facts, guards, checks, helpers and commands that a secret fact requires stays hidden. -q turns this off. Default: SETTLE_STREAM."`
 }
 
 // span is a length of time, written as in a manifest: 90s, 5m, 1d.
@@ -94,7 +94,7 @@ func (f *runFlags) Validate() error {
 
 // selectFlags belong to the commands that can be about a part of a manifest.
 type selectFlags struct {
-	Only     []string `sep:"none" placeholder:"REF" help:"Select this resource (type#name, or only the name if it is unique) and everything it depends on. Repeatable."`
+	Only     []string `sep:"none" placeholder:"REF" help:"Select this resource (type#name, or only the name if it is unique) and everything it depends on. A command with closes runs alone. Repeatable."`
 	Tags     []string `placeholder:"TAG" help:"Select resources with one of these tags and everything they depend on."`
 	SkipTags []string `placeholder:"TAG" help:"Leave out resources with one of these tags. Their dependents do not wait for them."`
 }
@@ -125,7 +125,7 @@ func isEmptyList(tags []string) bool {
 // expressions.
 type valueFlags struct {
 	Var       []assignment `sep:"none" placeholder:"NAME=VALUE" help:"A value for $${var.NAME}. Repeatable."`
-	VarFile   []string     `sep:"none" placeholder:"FILE" help:"A YAML, JSON or .env file with values of variables; - is standard input. Repeatable; later files win."`
+	VarFile   []string     `sep:"none" placeholder:"FILE" help:"A YAML, JSON or .env file with values of variables; - is standard input. Repeatable; later files win. --var wins over all files. In a .env file, a backslash in an unquoted value escapes nothing: write password='a$b'."`
 	Fact      []assignment `sep:"none" placeholder:"NAME=VALUE" help:"Replace the fact $${host.NAME}. Repeatable."`
 	FactsFile []string     `sep:"none" placeholder:"FILE" help:"A YAML or JSON file with facts; - is standard input. --fact wins over it. Repeatable."`
 	keyFlags

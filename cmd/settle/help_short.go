@@ -53,7 +53,7 @@ const firstSteps = `
     settle apply --refresh exec#build   run it even if it is up to date
     settle apply --report junit=r.xml   also write the results for CI
     settle task clean test              run commands by their names
-    settle help exec                    the guide (Choria: help provision)
+    settle help commands                the guide (Choria: help provision)
     settle help servers                 packages, services, roles and ssh`
 
 // helpRow is one row of the short help: a command, flag or example, and its explanation.

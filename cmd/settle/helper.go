@@ -62,7 +62,9 @@ func (*helperInputCommand) Help() string {
 func (*helperRunCommand) Help() string {
 	return `Example:
 
-    settle helper run --helper ./helper.py --input node1.json`
+    settle helper run --helper ./helper.py --input node1.json
+
+Exits 0 when settle would accept the reply, 75 when the helper defers, and 1 otherwise.`
 }
 
 // Help is shown by settle helper test --help.

@@ -34,7 +34,7 @@ type historyCommand struct {
 	manifestArg
 	valueFlags
 	stateFlags
-	Since  string `placeholder:"RUN" help:"List only the runs after this one, or since a time, such as 12h or 2026-01-02."`
+	Since  string `placeholder:"RUN" help:"List only the runs after this one, or since a time, such as 12h or 2026-01-02. A date or a time, such as '2026-01-02 18:00', is in UTC."`
 	Output string `short:"o" enum:"text,json,html" default:"text" placeholder:"FORMAT" help:"Output format: text, json or html."`
 	hostFlags
 }

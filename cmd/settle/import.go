@@ -23,12 +23,18 @@ type importAnsibleCommand struct {
 	Ansible  string `enum:"2.14,2.19" default:"2.19" placeholder:"VERSION" help:"2.19 for ansible-core 2.19 and later, 2.14 for earlier versions."`
 	Manifest string `default:"settle.yaml" placeholder:"NAME" help:"The name of the new manifest. Default: settle.yaml."`
 
-	Hosts []string `sep:"none" placeholder:"FILE" help:"The inventory: a file, a directory, or an ansible.cfg. The manifest names it under hosts. Default: that of ansible.cfg, or one called inventory or hosts. Repeatable."`
+	Hosts []string `sep:"none" placeholder:"FILE" help:"The inventory: a file, a directory, or an ansible.cfg. The manifest names it under hosts. Default: the inventory of ansible.cfg, or a file called inventory or hosts, beside the playbook or in the working directory. Repeatable."`
 }
 
 // Help is shown by settle import ansible --help.
 func (*importAnsibleCommand) Help() string {
 	return `Writes a manifest beside the playbook, and in types/ a type for each play and role. It runs nothing, contacts no host and replaces no file, so Ansible keeps working. A task that cannot be converted with the same result becomes a decision, which settle validate lists.
+
+For a role by itself, the files go into the working directory, and without --hosts the manifest is for the local machine. The import writes all of its files or none, and the same input gives the same bytes. A second playbook needs --manifest, and shares the types of the roles that are already there.
+
+The printed table counts the tasks that can change a host, and all decisions. A task that only reads the result of a decision follows from it, and is counted apart.
+
+settle validate skips a host with ansible_connection=local, and so refuses its variables. Delete that setting, and give plan and apply the name of the host, as in --as localhost.
 
 Examples:
 
@@ -37,7 +43,7 @@ Examples:
     settle import ansible --ansible 2.14 roles/web
     settle import ansible db.yml --manifest db.settle.yaml
 
-Exits 0 also when there are decisions, 65 for a playbook that Ansible would refuse, 66 when it or the inventory cannot be read, and 73 when the manifest exists.`
+Exits 0 also when there are decisions, 65 for a playbook that Ansible would refuse, a missing role, an encrypted file of tasks or files that include each other, 66 when the playbook or the inventory cannot be read, and 73 when the manifest exists or a file cannot be written. Behind the condition of an include, a missing file and a cycle are decisions.`
 }
 
 func (c *importAnsibleCommand) run(a *app) []exit.Ending {

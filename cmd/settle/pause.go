@@ -87,7 +87,7 @@ func (a *app) printPaused(pause journal.Pause, questions ...[]byte) {
 	a.say(pause.Error())
 	hasMonitor := func(text []byte) bool { return health.DecodeQuestions(text).HasMonitor() }
 	if slices.ContainsFunc(questions, hasMonitor) {
-		a.say("the pause also silences the monitor; settle help alerts says for how long")
+		a.say("the pause also silences the monitor; settle help monitoring says for how long")
 	}
 }
 

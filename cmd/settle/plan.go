@@ -16,7 +16,7 @@ type planCommand struct {
 	selectFlags
 	valueFlags
 	NoGuards   bool   `help:"Start no process at all, not even guards."`
-	AskHelpers bool   `help:"Run the helpers of provision resources too, and show what their answers would change."`
+	AskHelpers bool   `help:"Run the helpers of provision resources too, and show what their answers would change. Secrets are hidden. It excludes --out."`
 	Out        string `placeholder:"FILE" help:"Save the plan for settle apply --plan."`
 
 	Remote operator.Flags `embed:"" group:"ssh"`
@@ -83,5 +83,5 @@ func (*planCommand) Help() string {
     settle plan --tags web site.yaml         tagged resources and their dependencies
     settle plan --var-file test.yaml         set ${var.…} from a file
 
-Exits 0, or 1 when a guard cannot be evaluated. With --detailed-exitcode it exits 2 when there is something to do.`
+Exits 0, or 1 when a guard cannot be evaluated. A plan without changes also exits 1 for a failed check or an unmet difference. With --detailed-exitcode it exits 2 when there is something to do.`
 }

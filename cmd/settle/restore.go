@@ -26,6 +26,8 @@ type restoreCommand struct {
 func (*restoreCommand) Help() string {
 	return `Puts back the files, links and directories that a run has pruned or purged, or has replaced and kept in its backup. Each gets its previous owner, group and mode. The next purge removes a file again unless the manifest declares it.
 
+Owners and groups are looked up by name. If the account is gone, the file gets your user or group, and loses its setuid or setgid bit. An id that had no account is restored only if it still has none.
+
 Examples:
 
     settle restore                                    list the backups

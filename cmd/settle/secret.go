@@ -69,6 +69,8 @@ type secretRekeyCommand struct {
 func (*secretRekeyCommand) Help() string {
 	return `Encrypts each file for the keys that its list of recipients has now. Below a directory it takes every *.age file that has such a list. A key that was removed still opens older copies of a file, so change the values too.
 
+The search for .recipients ends at the top of the git checkout, or without git at the working directory or a settle.yaml. A parent directory's list applies only to a new file, to a file that settle has encrypted with that list in the same directory before, and to a file that is encrypted for exactly its keys. If the age command has encrypted that file, all keys must be ssh keys.
+
 Examples:
 
     ssh-keyscan -t ed25519 web1 >>.recipients

@@ -19,7 +19,7 @@ type secretSetCommand struct {
 
 // Help is shown by settle secret set --help.
 func (*secretSetCommand) Help() string {
-	return `Reads the value from standard input, and never prints it. A single line loses its line end. On a terminal, settle asks for the value. The file is created if it is missing, and is encrypted as by settle secret edit.
+	return `Reads the value from standard input, and never prints it. A single line loses its line end, several lines are stored unchanged, and empty input is an error. On a terminal, settle asks for the value twice. The file is created if it is missing, and is encrypted as by settle secret edit. A name such as secrets.age works if the file is new or has variables.
 
 Examples:
 

@@ -28,6 +28,10 @@ type runCommand struct {
 func (*runCommand) Help() string {
 	return `Uses the hosts and logins of plan and apply, and sends no file. Equal output is shown once. Of the key hosts, only file and limit count.
 
+The command starts in the ssh user's home directory, with no standard input. Its output is not redacted. Standard output and standard error are shown together, up to 16 MiB for each host, and --quiet shows only failed hosts. Ctrl-C sends TERM, and a second Ctrl-C sends KILL.
+
+With -o json, the result of a host has exit, output and output_truncated. It is null if the command did not start.
+
 Examples:
 
     settle run --limit web -- uptime

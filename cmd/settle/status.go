@@ -31,7 +31,11 @@ type statusCommand struct {
 
 // Help is shown by settle status --help.
 func (*statusCommand) Help() string {
-	return `Shows how the last apply without a selection has ended on each host, when, by whom and from which commit, and what needs attention. It reads only the state, so it runs no guard, and works while the resources of the manifest are broken. Without hosts it shows this machine.
+	return `Shows how the last apply without a selection has ended on each host, when, by whom and from which commit, and what needs attention. A later settle task counts if it has run a check, or if its deployment was interrupted. status reads only the state, so it runs no guard, and works while the resources of the manifest are broken. Without hosts it shows this machine.
+
+A task whose checks pass replaces the result of the last apply if there was no such apply, or if that apply has failed only by a rollback, a hold or those checks.
+
+--quiet shows only the hosts that are faulty, have a nonzero exit code, or have a remark about a name, a timer, an outdated state or outdated facts.
 
 Examples:
 

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"context"
 	"embed"
+	"errors"
+	"fmt"
 	"io/fs"
 	"reflect"
 	"strings"
@@ -16,35 +18,39 @@ import (
 	fleet "github.com/settle-cm/settle/cmd/settle-fleet/docs"
 )
 
-//go:embed docs/*.md docs/reference/*.md docs/servers/*.md
+//go:embed docs/*.md docs/reference/*.md docs/servers/*.md docs/types/*.md docs/upgrading/*.md
 var pageFiles embed.FS
 
 // commandTopics maps a command to the manual page that its help and error messages refer to.
 var commandTopics = map[string]string{
-	"access": "logins", "undo": "undo-reference", "capture": "capture-guide", "run": "ssh", "secret": "secrets", "type": "roles", "helper": "provision",
-	"restore": "removing", "owed": "daily", "forget": "daily", "pause": "daily", "resume": "daily", "history": "daily", "show": "daily",
-	"status": "daily", "check": "alerts", "type add": "catalogue", "type update": "catalogue", "type list": "catalogue",
-	"gather": "rollouts", "import": "from-ansible",
+	"access": "access-guide", "undo": "undo-guide", "capture": "capture-guide", "run": "ssh", "secret": "secrets", "type": "roles",
+	"helper": "provision", "restore": "removing", "status": "monitoring", "check": "monitoring", "gather": "rollouts", "import": "from-ansible",
+	"owed": owedTopic, "forget": owedTopic, "pause": historyTopic, "resume": historyTopic, "history": historyTopic, "show": historyTopic,
 }
 
 const (
-	indexHead   = "settle help TOPIC shows a page of the manual, and --search WORD finds a word.\n"
+	owedTopic    = "troubleshooting#owed-refreshes"
+	historyTopic = "troubleshooting#history-and-pauses"
+)
+
+const (
+	indexHead   = "settle help TOPIC shows a page of the manual, and --search WORDS finds a section.\n"
 	overviewEnd = "\nsettle help --all lists each page with its subject. settle -h lists commands.\n"
 )
 
 type helpCommand struct {
-	Search string   `xor:"list" placeholder:"WORD" help:"List the sections of the manual that have these words in one paragraph. Pages about the words come first."`
+	Search string   `xor:"list" placeholder:"WORDS" help:"List the ten sections of the manual that match these words best."`
 	All    bool     `xor:"list" help:"List each page with its subject."`
-	Topic  []string `arg:"" optional:"" help:"A command, a page, or PAGE#SECTION. Default: list the pages."`
+	Topic  []string `arg:"" optional:"" help:"A command, a page, a type, a role, or PAGE#SECTION. Other words are searched. For a page that is named like a command, add -guide, as in capture-guide. Default: list the pages."`
 }
 
 // Help is shown by settle help --help.
 func (*helpCommand) Help() string {
 	return `Examples:
 
-    settle help ten-minutes             a page
-    settle help reference#exit-codes    one of its sections
-    settle help --search sudoers        where the manual has a word`
+    settle help tour                       a page
+    settle help reference#exit-codes       one of its sections
+    settle help --search parallel tasks    the sections about a subject`
 }
 
 func (c *helpCommand) run(a *app) []exit.Ending {
@@ -64,7 +70,7 @@ func (c *helpCommand) find(m *manual.Manual) (string, *exit.Refusal) {
 		words := strings.Join(append([]string{c.Search}, c.Topic...), " ")
 		found := m.Search(words)
 		if found == "" {
-			return "", exit.Refuse(exit.Failed, "no paragraph has %q; try fewer or shorter words", words)
+			return "", exit.Refuse(exit.Failed, "no section has %q; try other words, or their beginnings", words)
 		}
 		return found, nil
 	case c.All && len(c.Topic) > 0:
@@ -74,11 +80,23 @@ func (c *helpCommand) find(m *manual.Manual) (string, *exit.Refusal) {
 	case len(c.Topic) == 0:
 		return indexHead + m.Overview() + overviewEnd, nil
 	}
-	page, err := m.Show(strings.Join(c.Topic, "-"))
-	if err != nil {
-		return "", &exit.Refusal{Code: exit.Usage, Err: err}
+	return c.showOrSearch(m)
+}
+
+// showOrSearch returns the page of the topic. If there is no such topic, it searches for the topic's words.
+func (c *helpCommand) showOrSearch(m *manual.Manual) (string, *exit.Refusal) {
+	topic := strings.Join(c.Topic, "-")
+	page, err := m.Show(topic)
+	if err == nil {
+		return page, nil
 	}
-	return page, nil
+	if errors.Is(err, manual.ErrNoTopic) {
+		if found := m.Search(strings.NewReplacer("-", " ", "#", " ").Replace(topic)); found != "" {
+			return err.Error() + "\nThese sections match:\n\n" + found, nil
+		}
+		err = fmt.Errorf("%w\nsettle help lists the topics", err)
+	}
+	return "", &exit.Refusal{Code: exit.Usage, Err: err}
 }
 
 func (a *app) runPager(text string) bool {
@@ -87,13 +105,19 @@ func (a *app) runPager(text string) bool {
 	return manual.RunPager(ctx, text)
 }
 
+// openManual returns the embedded manual. The search prefers the first book, and lists the fleet and the upgrade steps of
+// earlier releases last.
 func (a *app) openManual() *manual.Manual {
-	commands, _ := fs.Sub(pageFiles, "docs") // cannot fail for a valid name
-	reference, _ := fs.Sub(commands, "reference")
-	servers, _ := fs.Sub(commands, "servers")
+	folder := func(name string, weight float64) manual.Folder {
+		pages, _ := fs.Sub(pageFiles, name) // cannot fail for a valid name
+		return manual.Folder{FS: pages, Weight: weight}
+	}
 	return &manual.Manual{
-		Folders: []fs.FS{commands, reference, servers, fleet.Pages}, Commands: listCommandNames(),
-		Columns: min(max(cmp.Or(a.columns, 80), 40), 100), Color: a.color,
+		Folders: []manual.Folder{
+			folder("docs", 1), folder("docs/reference", 1), folder("docs/servers", 0.95), folder("docs/types", 1),
+			{FS: fleet.Pages, Weight: 0.7}, folder("docs/upgrading", 0.4),
+		},
+		Commands: listCommandNames(), Columns: min(max(cmp.Or(a.columns, 80), 40), 100), Color: a.color,
 	}
 }
 

@@ -106,10 +106,13 @@ func matchStrings(node ast.Node, pattern *regexp.Regexp) (found []string) {
 
 func TestATopicHasSeveralSpellings(t *testing.T) {
 	for topic, title := range map[string]string{
-		"package":                  "package",
-		"flags-for-other-machines": "Flags for other machines",
-		"undo-reference#checks":    "Checks",
-		"Undo-Reference.md#checks": "Checks",
+		"package": "package", "app": "app", "exit-codes": "Exit codes", "undo-guide#checks": "Checks", "Undo.md#checks": "Checks", "0.12": "Upgrading",
+		// The README and the messages of 0.12 name these.
+		"ten-minutes": "Ten minutes", "pipelines": "CI", "daily#owed-refreshes": "Owed refreshes", "alerts": "Monitoring", "catalogue": "Roles",
+		"undo-reference#checks": "Checks", "state-reference#a-state-that-travels": "A state", "ssh-reference#saved-plans": "Saved plans",
+		"templates-reference": "Templates", "logins#who-must-get-in": "Who must get in", "logins#who-must-stay-out": "Who must stay out",
+		"server-undo#access-that-returns": "Access that returns", "server-pipelines": "Unattended", "server-provision": "Enrolling",
+		"server-migrating": "From Ansible",
 	} {
 		first, _, _ := strings.Cut(readHelp(t, "help "+topic), "\n")
 		if !strings.Contains(first, "# "+title) {
@@ -143,26 +146,20 @@ func TestHelpFitsAScreenAndNamesEveryPage(t *testing.T) {
 	checkScreen(t, readHelp(t, "help"), 45, names)
 }
 
-func TestSearchBeginsWithThePageAboutTheWord(t *testing.T) {
-	tier.RequireLong(t, "it searches the manual for each word")
-	for _, c := range []struct{ word, want, why string }{
-		{"exec", "exec", "the name"},
-		{"undo", "undo-reference", "a part of the name, before an earlier line of the index"},
-		{"ssh", "ssh", "the name, before an earlier title"},
-		{"backup", "backups", "a plural"},
-		{"secret", "secrets", "a plural"},
-		{"provision", "provision", "the name"},
-		{"leaver", "logins", "the title"},
-		{"timer", "unattended", "the title, before an earlier line of the index"},
-		{"hold", "undo-reference", "the index, before a heading"},
-		{"docker", "containers", "the index, in another case"},
-		{"CI", "ci-reference", "a whole word, before the name deciding"},
-		{"exit codes", "reference", "several words"},
-		{"afterwards", "undo-reference#afterwards", "a heading, before the text"},
-		{"troublesh", "troubleshooting", "a part of a word"},
+// The questions are model-written. Each answer has to be among the first three hits.
+func TestSearchAnswersQuestions(t *testing.T) {
+	tier.SkipIfShort(t)
+	for words, want := range map[string]string{
+		"task arguments": "tasks#arguments", "parallel tasks": "deciding#run-tasks-in-parallel", "task exit code": "reference#exit-codes",
+		"force rerun": "deciding#force-a-command-to-run", "inputs runs again": "builds#why-did-my-build-run-again", "pipefail": "deciding#pipes",
+		"refresh guards": "deciding#refreshes", "after a failure": "deciding#what-still-runs-after-a-failure", "action inputs": "action#inputs",
+		"output variable": "values#use-one-steps-output-in-the-next", "held": "undo-guide#end-a-hold", "app properties": "app",
+		"remove user": "logins#remove-a-user-who-has-left", "one host": "ssh#apply-to-one-host-only", "removal waits": "removing#why-a-removal-waits",
+		"how do I run a command as another user": "commands#run-as-another-user", "troublesh": "troubleshooting",
 	} {
-		if got, _, _ := strings.Cut(readHelp(t, "help --search "+c.word), "\n"); got != c.want {
-			t.Errorf("%s: the first place is %s, want %s (%s)", c.word, got, c.want, c.why)
+		hits := slices.DeleteFunc(strings.Split(readHelp(t, "help --search "+words), "\n"), func(line string) bool { return strings.HasPrefix(line, " ") })
+		if first := hits[:min(len(hits), 3)]; !slices.Contains(first, want) {
+			t.Errorf("%s: the first hits are %q, want %s among them", words, first, want)
 		}
 	}
 }

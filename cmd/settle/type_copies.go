@@ -54,7 +54,7 @@ func (f copiesFlag) withProject(a *app, work func(context.Context, *origins.Proj
 	if !isRefusal {
 		refused = &exit.Refusal{Code: exit.Failed, Err: err}
 	}
-	return a.printRefusal(refused.See("catalogue"))
+	return a.printRefusal(refused.See("roles"))
 }
 
 type typeAddCommand struct {
@@ -65,7 +65,7 @@ type typeAddCommand struct {
 
 // Help is shown by settle type add --help.
 func (*typeAddCommand) Help() string {
-	return `Copies each role into types/, together with the types of the same source that it uses, and records their origins in types/origins.lock. A repository without names gives all of its types. Nothing of a role is run. Exits 73 when a folder exists already, and then writes nothing.
+	return `Copies each role into types/, together with the types of the same source that it uses, and records their origins in types/origins.lock. A repository without names gives all of its types. Nothing of a role is run. Exits 73 when a folder exists already, and then writes nothing. Exits 66 when the fetch fails.
 
 Examples:
 
@@ -104,7 +104,11 @@ type typeUpdateCommand struct {
 
 // Help is shown by settle type update --help.
 func (*typeUpdateCommand) Help() string {
-	return `Replaces each folder by what its source has now, and says which properties have changed. Review the result with git diff and settle plan. Exits 73 when a folder has been edited, and then writes nothing. With --merge it writes the merged folders, and exits 73 if one has a conflict.
+	return `Replaces each folder by what its source has now, and says which properties have changed. Review the result with git diff and settle plan. Exits 73 when a folder has been edited, and then writes nothing. With --merge it writes the merged folders, and exits 73 if one has a conflict. Exits 69 if a newer settle has copied a role.
+
+The types that a role uses are updated with it, unless you have written them yourself, taken them from another ref or, without --merge, edited them. A role of the catalogue is never downgraded. Files that git ignores are kept. If the command is killed, run it again.
+
+The base of a merge is the recorded commit, or the catalogue of the recorded release. Merging needs git, but the project need not be in git.
 
 Examples:
 
@@ -130,7 +134,7 @@ type typeListCommand struct {
 
 // Help is shown by settle type list --help.
 func (*typeListCommand) Help() string {
-	return `The state of a copied type is unedited, edited or missing. A type without an origin has the state own. The list says which roles are newer in the catalogue of this settle. The command does not use the network.
+	return `The state of a copied type is unedited, edited or missing. Line endings, the umask and files that git ignores do not count as edits. A type without an origin has the state own. The list says which roles are newer in the catalogue of this settle. The command does not use the network.
 
 Example:
 

@@ -28,7 +28,7 @@ type validateCommand struct {
 	manifestArgs
 	reportFlags
 	valueFlags
-	As *string `placeholder:"HOST" help:"Validate only with the groups and values of this host, and not with those of each host."`
+	As *string `placeholder:"HOST" help:"Validate only with the groups and values of this host, and not with those of each host. validate ignores SETTLE_AS."`
 }
 
 // Help is shown by settle validate --help.
@@ -42,6 +42,8 @@ func (*validateCommand) Help() string {
     generate | settle validate -        a manifest from standard input
 
 For a directory, settle validates each *.yaml and *.yml file. It validates an included file only as part of the manifest that includes it.
+
+Only settle plan tests that programs and inputs exist.
 
 Exits 0 when there is no problem, 65 when there are problems, 66 when a manifest cannot be read.`
 }

@@ -2,7 +2,7 @@
 // release may change the embedded roles. The callers are servers/origins, project/typetable and shell completion; start with
 // [Files].
 //
-// To add a role, create a folder with a cases.yaml in roles/, a test in cmd/settle/e2e/catalogue and a row in catalogue.md. A
+// To add a role, create a folder with a cases.yaml in roles/, a test in cmd/settle/e2e/catalogue and a row in roles.md. A
 // file that begins with #! is copied as executable, unless it is in templates/.
 package catalogue
 

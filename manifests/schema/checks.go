@@ -16,7 +16,7 @@ var CheckProperties = slices.Concat([]model.Property{
 	{Name: "header", Kind: model.TextMap, Meaning: "headers of the request; they do not follow a redirect to another host", Example: "{Accept: application/json}"},
 	{Name: "ca", Kind: model.Line, Path: true, Default: "the authorities of the machine", Meaning: "a PEM file with the certificates to trust", Example: "/etc/ssl/certs/shop.crt"},
 	{Name: "address", Kind: model.Line, Meaning: "connect to this IP address or name, with an optional port, whatever host the URL or a redirect names", Example: "127.0.0.1"},
-	{Name: "timeout", Kind: model.Duration, Default: "10s for a URL, 5m for a command", Meaning: "limit for one answer", Example: "30s"},
+	{Name: "timeout", Kind: model.Duration, Default: "10s for a URL, 5m for a command", Meaning: "limit for one answer, including its redirects", Example: "30s"},
 	{Name: "tries", Kind: model.Count, Default: "1", Meaning: "number of attempts before the check counts as failed", Example: "3"},
 	{Name: "try_sleep", Kind: model.Duration, Default: "1s", Meaning: "pause between attempts", Example: "5s"},
 	{Name: "passes", Kind: model.Count, Default: "1", Meaning: "how many good answers in a row the check needs, at most 100", Example: "5"},

@@ -36,7 +36,7 @@ func Explain(types []model.Type, path string) (string, error) {
 	for _, known := range Explained(types) {
 		words = append(words, known.Name[strings.LastIndexByte(known.Name, '.')+1:])
 	}
-	if dotted {
+	if dotted && Find(Keys, name) == nil { // the text of a key has the keys of its map
 		return "", errorUnknown(fmt.Sprintf("no type is called %q", name), "", Near(name, words, typeSynonyms))
 	}
 	if text := explainWord(types, name); text != "" {
@@ -116,6 +116,11 @@ func Explained(types []model.Type) []model.Property {
 	return all
 }
 
+// ListEffectiveKeys returns Keys without `edition` and `hold`, which have only one valid value.
+func ListEffectiveKeys() []model.Property {
+	return slices.DeleteFunc(slices.Clone(Keys), func(key model.Property) bool { return key.Name == "edition" || key.Name == "hold" })
+}
+
 func errorUnknown(message, prefix, meant string) error {
 	if meant == "" {
 		return fmt.Errorf("%s: %s lists them", message, strings.TrimSpace("settle explain "+strings.TrimSuffix(prefix, ".")))
@@ -142,7 +147,7 @@ reference is TYPE#NAME. A manifest can also be just the list under resources.
 Keys of a manifest
 
 `)
-	writeList(&b, Keys)
+	writeList(&b, ListEffectiveKeys())
 	b.WriteString("\nTypes\n\n")
 	var list []model.Property
 	for _, t := range types {

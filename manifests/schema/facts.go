@@ -14,7 +14,7 @@ var FactProperties = []model.Property{
 	{Name: "default", Kind: model.AnyValue, Meaning: "the value when the file or the program does not exist", Example: "none"},
 	{Name: "require", Kind: model.Refs, Meaning: "read the fact after these resources have run", Example: "package#php"},
 	{Name: "late", Kind: model.Bool, Default: "false", Meaning: "also wait for a required command with unchanged: true", Example: "true"},
-	{Name: "prune", Kind: model.Bool, Default: "false", Meaning: "let pruning remove what depends on the fact, also after the fact has changed or left", Example: "true"},
+	{Name: "prune", Kind: model.Bool, Default: "false", Meaning: "let pruning remove what depends on the fact, also after the fact has changed or left; only with command, and not while the fact has its default", Example: "true"},
 	{Name: "secret", Kind: model.Bool, Default: "false", Meaning: "redact the value in all output", Example: "true"},
 	{Name: "share", Kind: model.Bool, Default: "false", Meaning: "let other hosts read the value, which settle gather writes into the project", Example: "true"},
 	{Name: "generate", Kind: model.Count, Meaning: "create a missing file with this many random letters and digits", Example: "32"},

@@ -21,6 +21,14 @@ Each set of values is a task of its own, named like build os=darwin, without the
 		`A pattern matches no call with values, and is refused if it matches a task with a required variable. ` +
 		`An opener or a closer cannot have vars.
 
+For a task with generates, the state keeps the last 100 calls that the manifest does not name. A hold refuses only the values of its own call, ` +
+		`whatever the secrets among them are. Once another call has succeeded, settle status and settle check do not report that hold.
+
+A task takes the defaults of its file, and is ordered after the resources of that file. It runs the tasks that a pattern under its require matches. ` +
+		`Its before runs nothing, and only sets the order if one name of the call selects both commands. ` +
+		`A dependency without guards or inputs runs a second time in a call only for a refresh, for a fact that has changed, ` +
+		`or between an opener and its closer. A task with closes is not on request.
+
 An item of a list can be a map with command. Reports call it like dist (3). ` +
 		`That name changes with its position, so it cannot have inputs, generates, creates, pins or an undo command, ` +
 		`nor alias, closes, for_each, name, steps or vars.

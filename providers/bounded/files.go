@@ -9,7 +9,7 @@ import (
 	"os"
 )
 
-// Size limits for user-supplied files, in bytes. They are documented under "Other limits" in reference.md.
+// Size limits for user-supplied files, in bytes. They are documented under "Other limits" in limits.md.
 const (
 	// Text is the limit for files that people write or settle parses, such as manifests, playbooks and fact files.
 	Text = 16 << 20

@@ -7,10 +7,17 @@ import (
 )
 
 var concurrentProperty = model.Property{
-	Name: "concurrent", Kind: model.Bool, Default: "false",
+	Name: "concurrent", Kind: model.Bool, Default: "not set",
 	Meaning: "settle task may run the command beside any other call, without the lock. It implies unchanged: true",
 	More: `For a server, a watcher, or a linter that a git hook calls; never for a deployment or a migration. ` +
-		`The concurrent commands of a group start together.
+		`The concurrent commands of a group or a pattern start together, unless they run under the lock or you give --parallel. ` +
+		`Each gets a prefix and no terminal.
+
+Without this key, a task takes the lock only if it has something to record. With concurrent: false, it always takes the lock. ` +
+		`Any command keeps the lock if it precedes the last name of the call, is refreshed, or is between an opener and its closer.
+
+A last name with interactive: true and unchanged: true also runs without the lock, if it gets the terminal and has no inputs, ` +
+		`creates or undo command. If an interactive last name fails without the lock, settle exits with that command's exit code.
 
 The state does not record the command. So it excludes inputs, creates, undo, closes, refreshonly and subscribers, and cannot be a default.`,
 	Example: "true",

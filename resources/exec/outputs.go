@@ -19,11 +19,17 @@ import (
 var generatesProperty = model.Property{
 	Name: "generates", Kind: model.Lines,
 	Meaning: "files that the command writes, as paths and patterns: it also runs when they differ from its last success. It needs inputs",
-	More: `Patterns are written as under inputs, but they match hidden files too, and a directory stands for all files in it. settle compares names and contents. Resources that read these files wait for the command.
+	More: `Patterns are written as under inputs, but they match hidden files too, and a directory stands for all files in it. settle compares names and contents, and ignores modes and empty directories.
 
-The command fails if an item matches no file afterwards. It also fails if it runs only because outputs differ, and leaves one of these untouched. Compiled code and empty files that were written since its last success get an old date first, so that make builds them again. Any other differing file of up to 1 MiB goes to the backup if the command replaces it. A file that people edit belongs under creates.
+Resources that read these files wait for the command, and --only selects it with them. A plain path may become a directory, so a reader of **/*.js waits for it too, unless it excludes that path. If patterns make two commands wait for each other, the command that generates a file name or extension that the other reads runs first; otherwise the manifest's order decides.
 
-If the outputs are the same before the command, after it and at its last success, it counts as unchanged, and refreshes no subscriber. It counts as a change if it leaves other execute bits or symlinks than at its last success, or if its previous attempt failed. If all outputs are empty, as a stamp file is, each run counts as a change, also for the commands that have these files under inputs.`,
+Add require if generates uses a declared fact, or if an item of a loop reads a directory that another item generates. The items of a loop do not wait for each other because of a pattern such as **/*.h.
+
+The command fails if an item matches no file afterwards. It also fails if it runs only because outputs differ, and leaves one of these untouched or missing. An untouched new file, such as .DS_Store, fails nothing. A build by hand causes that failure if it writes a time or a commit into an output that is not compiled code. After a changed input, a new name or a refresh, settle accepts whatever the command leaves.
+
+Compiled code and empty files that were written since its last success get the date 1980-01-03 first, so that make builds them again. So does a file that was missing before a cancelled attempt. An untouched file gets its time back. Any other differing file goes to the backup if the command replaces it: up to 1 MiB for a file and 16 MiB for a command, and nothing if settle is killed meanwhile. A file that people edit belongs under creates.
+
+If the outputs are the same before the command, after it and at its last success, it counts as unchanged, and refreshes no subscriber. It counts as a change if it leaves other execute bits or symlinks than at its last success, or if its previous attempt failed. If all outputs are empty, as a stamp file is, each run counts as a change, also for the commands that have these files under inputs. A touch by hand does not.`,
 	Example: `[dist, "!dist/cache"]`,
 }
 

@@ -35,13 +35,13 @@ func TopicOf(r *model.Report) string {
 	case r == nil:
 		return ""
 	case hasFailed(r, model.CheckAccess):
-		return "logins#who-must-get-in"
+		return "access-guide#who-must-get-in"
 	case hasFailed(r, model.CheckOthers), hasFailed(r, model.CheckOnlyFrom):
-		return "logins#who-must-stay-out"
+		return "access-guide#who-must-stay-out"
 	case r.Held != nil || r.Undo != nil:
-		return "undo-reference"
+		return "undo-guide"
 	case r.CountFailedChecks() > len(r.ListEarlyChecks())+r.CountUnmet():
-		return "undo-reference#checks"
+		return "undo-guide#checks"
 	case slices.ContainsFunc(r.Problems, func(p model.Problem) bool { return strings.HasSuffix(p.File, ".age") }):
 		return "secrets"
 	case len(r.Problems) > 0, r.ExitCode == Denied, r.Summary.Count[model.Failed] > 0 && r.Manifest != "":

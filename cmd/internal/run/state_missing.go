@@ -146,7 +146,7 @@ func (r *run) checkOnMissingState(problem, advice string) *exit.Refusal {
 		return nil
 	case "fail":
 		return exit.Refuse(exit.Unwritten, "%s: %s (on_missing_state: fail): %s", r.l.Report.Manifest, problem, advice).
-			See("state-reference#machines-that-lose-their-state")
+			See("state#machines-that-lose-their-state")
 	default:
 		return exit.Refuse(exit.Usage, "SETTLE_ON_MISSING_STATE is %q: set it to ignore, refresh or fail", action)
 	}

@@ -23,7 +23,7 @@ func TestMain(m *testing.M) { settletest.UnlessShort(m, settletest.Main) }
 // pages returns the text of each page by its path, seen from the repository's top.
 func pages(t *testing.T) map[string]string {
 	t.Helper()
-	names := slices.Concat(listFirstBook(t), listFiles(t, secondBook+"/*.md"))
+	names := slices.Concat(listFirstBook(t), listFiles(t, secondBook+"/*.md"), listFiles(t, firstBook+"/types/*.md"))
 	texts := map[string]string{}
 	for _, name := range append(names, "README.md", "CONTRIBUTING.md", "cmd/ARCHITECTURE.md") {
 		text, err := os.ReadFile(filepath.Join(top, filepath.FromSlash(name)))
@@ -51,9 +51,12 @@ func makeRoot(t *testing.T) string {
 	return root
 }
 
+// withoutExamples are the pages that are only lists, or that the tests of other packages run.
+var withoutExamples = []string{"CONTRIBUTING.md", "README.md", "security-advisories.md", "types.md", "cli.md", "action.md"}
+
 // Every block of a page is run and has to do what the page shows, or says why not.
 func TestPages(t *testing.T) {
-	first := []string{"README.md", firstBook + "/install.md", firstBook + "/ten-minutes.md"}
+	first := []string{"README.md", firstBook + "/install.md", firstBook + "/tour.md"}
 	for name, text := range pages(t) {
 		t.Run(path.Base(name), func(t *testing.T) {
 			if !slices.Contains(first, name) {
@@ -74,7 +77,7 @@ func TestPages(t *testing.T) {
 			for _, err := range wrong {
 				t.Errorf("%s: %v", name, err)
 			}
-			if tried == 0 && name != "CONTRIBUTING.md" && name != index && name != serverIndex {
+			if tried == 0 && !slices.Contains(withoutExamples, path.Base(name)) {
 				t.Errorf("%s: nothing in it was tried", name)
 			}
 		})

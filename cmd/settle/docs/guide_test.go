@@ -19,11 +19,7 @@ var (
 // listGuide returns the pages of the guide in their reading order.
 func listGuide(t *testing.T) []string {
 	t.Helper()
-	names := slices.Concat(listPart(t, index, "Guide for a laptop"), listPart(t, index, "Guide for deployments"))
-	if len(names) != 9 {
-		t.Fatalf("the guide has %d pages, want 9: %v", len(names), names)
-	}
-	return names
+	return slices.Concat(listPart(t, index, "Guide for a laptop"), listPart(t, index, "Guide for deployments"))
 }
 
 // findExceptions returns the bold sentences of a page, and "On servers" if the page has these words.

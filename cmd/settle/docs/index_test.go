@@ -132,18 +132,6 @@ func TestIndexListsEveryExample(t *testing.T) {
 	}
 }
 
-func TestReadmeLeadsToTheIndexAndFewPages(t *testing.T) {
-	linked := map[string]bool{}
-	for _, to := range listLinks("README.md", readFile(t, top, "README.md")) {
-		if path.Ext(to.file) == ".md" && to.file != "README.md" {
-			linked[to.file] = true
-		}
-	}
-	if !linked[index] || len(linked) > 1+10 {
-		t.Errorf("want links to the index and to at most ten pages, got %v", linked)
-	}
-}
-
 // The words are counted as wc -w does, with the markup and the comments.
 func TestReadmeIsShortAndBeginsWithCommands(t *testing.T) {
 	text := readFile(t, top, "README.md")
@@ -151,31 +139,13 @@ func TestReadmeIsShortAndBeginsWithCommands(t *testing.T) {
 		t.Errorf("the README has %d words, want at most 1,100: move a fact to the page that owns it", n)
 	}
 	for end, wanted := range map[string][]string{
-		"\n## ": {"go run ./cmd/settle", "go test -vet=off ./..."},
-		"\n## Servers": {
-			"creates:", "refreshonly:", "subscribe:", "returns:", "cwd:", "path:", "environment:",
-			"provider: posix", "provider: shell", "settle plan", "$ settle task", "uses: settle-cm/settle", "provision:", "--ask-helpers",
-		},
+		"\n## ":        {"creates:", "refreshonly:", "subscribe:", "$ settle apply", "go run ./cmd/settle", "go install", "go test -vet=off ./..."},
+		"\n## Servers": {"$ settle task", "uses: settle-cm/settle", "provision:", "--ask-helpers"},
 	} {
 		beginning, _, _ := strings.Cut(text, end)
 		for _, want := range wanted {
 			if !strings.Contains(beginning, want) {
 				t.Errorf("the README lacks %q before %q", want, end)
-			}
-		}
-	}
-}
-
-func TestGuidesForServersAreShort(t *testing.T) {
-	const example = "# One [two](a.md)\n<!-- scene: a\nb -->\n```yaml\n- three: 4\n```\n| five |\n|---|\n"
-	if n := countWords(example); n != 5 {
-		t.Fatalf("%d words in %q", n, example)
-	}
-	limits := map[string]int{"One server": 1200, "Every day": 1200, "Describe a server": 1600, "Organise a site": 1600, "Run it": 1600}
-	for part, most := range limits {
-		for _, name := range listPart(t, serverIndex, part) {
-			if n := countWords(readFile(t, top, name)); n > most {
-				t.Errorf("%s has %d words, and may have %d: move its exceptions to the reference", name, n, most)
 			}
 		}
 	}

@@ -38,7 +38,7 @@ func TestProvisionExamplePrintsNoNote(t *testing.T) {
 
 func TestFirstExamplesPrintNoNote(t *testing.T) {
 	t.Parallel()
-	for page, wantApplies := range map[string]int{top + "/README.md": 3, "exec.md": 7, "builds.md": 6, "deploy.md": 7, "provision.md": 2} {
+	for page, wantApplies := range map[string]int{top + "/README.md": 3, "commands.md": 11, "builds.md": 7, "deploy.md": 7, "provision.md": 2} {
 		t.Run(filepath.Base(page), func(t *testing.T) {
 			t.Parallel()
 			text := readFile(t, ".", page)

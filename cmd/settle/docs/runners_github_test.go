@@ -65,6 +65,8 @@ func completeWorkflow(text string) string {
 // chooseWorkflowTest returns the test for a block of the manual.
 func chooseWorkflowTest(text string) func(*testing.T, *project, string) {
 	switch {
+	case strings.Contains(text, "restore-keys: build/"):
+		return testBuildCache
 	case strings.Contains(text, "actions/cache/restore@"):
 		return testCacheWithoutAction
 	case strings.Contains(text, "run: settle task"):
@@ -152,6 +154,18 @@ func testUndoWorkflow(t *testing.T, p *project, workflow string) {
 func testPushApplies(t *testing.T, p *project, workflow string) {
 	t.Helper()
 	p.checkReloads(p.act(workflow, push).mustPass(), 1)
+}
+
+// testBuildCache checks that a second job restores the state and the output of the first job, and skips the build.
+func testBuildCache(t *testing.T, p *project, workflow string) {
+	t.Helper()
+	p.commit("settle.yaml", `name: shop
+tasks:
+  build: {command: mkdir -p dist && cp page dist && echo >>/srv/target/builds, inputs: page, generates: dist}
+`)
+	p.commit("page", "Hello\n")
+	p.act(workflow, push).mustPass()
+	p.check(p.act(workflow, push).mustPass(), "one build in two jobs", `test "$(wc -l <builds)" = 1`)
 }
 
 func testSelfHostedWorkflow(t *testing.T, p *project, workflow string) {

@@ -1,6 +1,6 @@
 # Save this file as .github/workflows/approved.yml.
 # It plans after a merge, and applies that plan when a reviewer of the environment "production" approves.
-# It runs on temporary runners, with the state in a cache. See "settle help pipelines".
+# It runs on temporary runners, with the state in a cache. See "settle help ci".
 on:
   push:
     branches: [main]

@@ -1,6 +1,6 @@
 # Save this file as .gitlab-ci.yml.
 # It applies on the default branch, plans each merge request, and reports drift on a schedule.
-# It runs on temporary runners, with the state in a cache. See "settle help pipelines".
+# It runs on temporary runners, with the state in a cache. See "settle help ci".
 variables:
   SETTLE_STATE_DIR: $CI_PROJECT_DIR/.settle-state
   GIT_DEPTH: "0"

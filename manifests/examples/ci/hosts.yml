@@ -1,6 +1,6 @@
 # Save this file as .github/workflows/hosts.yml. The job "apply" finds the plan by that name.
 # It saves a plan for all hosts in the pull request, and applies that plan over ssh after the merge.
-# Use it only in a private repository. See "settle help server-pipelines".
+# Use it only in a private repository. See "settle help unattended".
 on:
   pull_request:
     branches: [main]

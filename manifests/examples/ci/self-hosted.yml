@@ -1,6 +1,6 @@
 # Save this file as .github/workflows/settle.yml.
 # It comments on each pull request with a plan, and applies after the merge, on a runner on the server web1.
-# Use it only in a private repository. See "settle help server-pipelines".
+# Use it only in a private repository. See "settle help unattended".
 name: settle
 on:
   pull_request:

@@ -1,5 +1,5 @@
 # Save this file as trusted/ed25519.py, beside issuer.public and outside the project.
-# Replace broker.example.net. See "settle help server-provision".
+# Replace broker.example.net. See "settle help choria".
 """Serves only the feature ed25519: it configures a server whose token settle signs."""
 import json
 import sys

@@ -1,5 +1,5 @@
 # Save this file as trusted/pki.py, beside ca.pem and ca.key and outside the project.
-# It needs OpenSSL 3. Replace broker.example.net. See "settle help server-provision".
+# It needs OpenSSL 3. Replace broker.example.net. See "settle help choria".
 """Serves only the feature pki: it signs a server's certificate request."""
 import json
 import subprocess

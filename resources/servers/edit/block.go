@@ -34,7 +34,7 @@ func (e *Editor) BlockType() model.Type {
 	return model.Type{
 		Name:       "block",
 		Meaning:    "several lines of a file between two markers; its other bytes stay as they are",
-		More:       "Any number of lines and blocks may edit one file. A marker without its partner is a failure that changes nothing.",
+		More:       "Any number of lines and blocks may edit one file. A marker without its partner is a failure that changes nothing. So is a block that appears twice.\n\nA plan shows one diff for each edit, starting from the result of the previous edit. The diff omits the surrounding lines if the file is not world-readable, or if an edit of it is sensitive or has a secret. In a file that is not world-readable, removed and rewritten lines show as ***.",
 		Example:    `- backends: {path: /etc/hosts, content: "10.0.0.5 db\n10.0.0.6 cache\n"}`,
 		Properties: slices.Concat(blockProperties, sharedProperties("block")),
 		Decode:     e.decodeBlock,

@@ -86,7 +86,7 @@ func sharedProperties(noun string) []model.Property {
 			Meaning: "a regular expression: a new " + noun + " goes after the last line that matches, or to the end without one",
 		},
 		{Name: "section", Kind: model.Line, Meaning: "the section of an INI file, without brackets, or \"[[NAME]]\" for an array of tables in TOML; a missing one is added", Example: "mysqld"},
-		{Name: "create", Kind: model.Bool, Default: "false", Meaning: "create a missing file; otherwise it is a failure", Example: "true"},
+		{Name: "create", Kind: model.Bool, Default: "false", Meaning: "create a missing file, with mode 0600 if an edit of it inserts a secret; otherwise a missing file is a failure, unless the edit has nothing to add", Example: "true"},
 		{
 			Name: "validate", Kind: model.CommandLine, Example: "sshd -t -f %",
 			Meaning: "a command that must exit 0 before the edited file replaces the old one; % or %s stands for the path of the new file, and %% for a percent sign",

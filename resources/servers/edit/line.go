@@ -50,7 +50,7 @@ func (e *Editor) LineType() model.Type {
 	return model.Type{
 		Name:       "line",
 		Meaning:    "one line of a file, whose other bytes stay as they are",
-		More:       "Any number of lines and blocks may edit one file. A file resource on the same path may set its owner and mode, but not its content. line does not see the lines of a block.",
+		More:       "Any number of lines and blocks may edit one file. A file resource on the same path may set its owner and mode, but not its content. line does not see the lines of a block.\n\nA plan shows one diff for each edit, starting from the result of the previous edit. The diff omits the surrounding lines if the file is not world-readable, or if an edit of it is sensitive or has a secret. In a file that is not world-readable, removed and rewritten lines show as ***.",
 		Example:    lineExample,
 		Properties: slices.Concat(lineProperties, sharedProperties("line")),
 		Decode:     e.decodeLine,

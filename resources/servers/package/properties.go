@@ -14,17 +14,29 @@ A package that is as declared is left alone. To upgrade it whenever there is a n
 
 Resources that follow each other, have no edge between them and agree in their options are installed in one transaction; when that fails, they run one by one. Each has its own result and subscribers. Packages wait for the repositories of the manifest, except those that a repository requires. A declared package is marked as manually installed, which refreshes no subscriber.
 
-A transaction may install or remove a package that another resource declares. That resource then counts as changed, and refreshes its subscribers. A resource that was as declared before stays unchanged, also when its package is upgraded as a dependency.`
+A transaction may install or remove a package that another resource declares. That resource then counts as changed, and refreshes its subscribers. A resource that was as declared before stays unchanged, also when its package is upgraded as a dependency.
+
+A package also waits for a repository that is declared below it, so a resource between the two runs before the installation unless it requires the package. A plan says "may run" for such a resource and its subscribers if a guard stops it, if it purges, or if it declares something absent. Once the package has changed, settle returns to those resources:
+
+A resource that has failed gets a second try, and its dependents wait for that try. If a guard skips the try, the failure stands. There is no second try with fail_fast, ignore_failure or parallel, or while the package waits for a fact.
+
+A resource that had nothing to do is checked again at the end of the run. If it now has work, a second pass starts there. That pass repeats each command whose guard lets it run, but no refresh that a guard has stopped. There is no second pass after a failure, or if a declared fact has to be read again.
+
+Apply again if settle has left out the try or the pass. A second apply may also be needed if a directory with purge notifies a service, or if a restart fails on a file that has yet to be removed.`
 
 var properties = []model.Property{
 	{
 		Name: "package", Kind: model.Lines, Default: "the name", Meaning: "the package or packages; a list is one transaction",
-		More:    `Write the names that the package manager uses, with apt also NAME:ARCH, with dnf NAME.ARCH. An item of a list can be NAME=VERSION. With apt, NAME/SUITE takes a package from a suite such as bookworm-backports, and upgrades a lower version to it. With dnf, @ID is a group. Patterns are errors.`,
+		More: `Write the names that the package manager uses, with apt also NAME:ARCH, with dnf NAME.ARCH. An item of a list can be NAME=VERSION. With apt, NAME/SUITE takes a package from a suite such as bookworm-backports, and upgrades a lower version to it. With dnf, @ID is a group. Patterns are errors.
+
+A virtual package with several providers is an error that lists them. The state records that a version came from SUITE; without state, settle upgrades the package whenever the suite has a newer version.
+
+dnf group list shows the ids of groups (dnf 4: with --ids). settle keeps a group whose removal would take a declared package with it: ensure: absent fails, and pruning skips it. Environment groups and module streams are not supported.`,
 		Example: "[git, curl, jq]",
 	},
 	{
 		Name: "ensure", Kind: model.Line, Default: "present", Meaning: "present, latest, absent, purged (also removes configuration files), or a version",
-		More: `present installs the version that the package manager chooses where the package is missing, and leaves any other version alone. latest upgrades to the version that an upgrade of the system would take, with its pins, priorities and phasing; it never downgrades. absent removes; purged removes configuration files as well, which only apt can.
+		More: `present installs the version that the package manager chooses where the package is missing, and leaves any other version alone. latest upgrades to the version that an upgrade of the system would take, with its pins, priorities and phasing; it never downgrades. absent removes; purged removes configuration files as well, which only apt can. With dnf, latest does not switch to a package of another name that obsoletes this package, so declare the new name.
 
 A version is the whole version as the package manager writes it (1.22.1-9), or a pattern: 1.22.* takes the package manager's choice if that fits, else the newest version that does, and is satisfied by any installed version that fits. With dnf the epoch and the release may be left out (1.22.1). It is for one package: in a list write NAME=VERSION. Packages that need each other in one version go up and down together: package: [nginx=1.22.1-9, nginx-common=1.22.1-9].`,
 		Example: "1.22.1-9",
@@ -33,7 +45,7 @@ A version is the whole version as the package manager writes it (1.22.1-9), or a
 		Name: "source", Kind: model.Line, Purpose: model.ForContent, Meaning: "a .deb or .rpm file to install: a path, or a URL with checksum",
 		More: `The file decides the name and the version; package, if it is set, must be that name. Dependencies come from the repositories. With downgrade: false, a newer version that is installed stays.
 
-A plan downloads nothing. settle remembers which package a URL held, so it downloads again only to install it.`,
+A plan downloads nothing. settle remembers which package a URL held, so it downloads again only to install it. Without state, it downloads the file in every run.`,
 		Example: "files/agent_3.1_amd64.deb",
 	},
 	{
@@ -75,7 +87,7 @@ A plan downloads nothing. settle remembers which package a URL held, so it downl
 	},
 	{
 		Name: "update", Kind: model.Line, Default: "auto", Meaning: "when settle updates the package index: auto (when it cannot be trusted for what is due), never, or a duration (also when it is older than that)",
-		More:    `auto updates the index when it lacks a package or version, when the sources have changed since the last successful update, when a download finds a package gone, and for latest when it is older than a day. Each cause leads to one update in a run. A duration such as 1h replaces that day, and counts for every package that is due. A package that is present causes no update.`,
+		More:    `auto updates the index when it lacks a package or version, when the sources have changed since the last successful update, when a download finds a package gone, and for latest when it is older than a day. Each cause leads to one update in a run. A duration such as 1h replaces that day, and counts for every package that is due. A package that is present causes no update. If another program's apt-get update has failed, the index may still count as fresh, unless settle ran the last successful update.`,
 		Example: "1d",
 	},
 	{
@@ -84,6 +96,7 @@ A plan downloads nothing. settle remembers which package a URL held, so it downl
 	},
 	{
 		Name: "provider", Kind: model.Choice, Choices: []string{"apt", "dnf"}, Default: "detected automatically", Meaning: "the package manager",
+		More:    `With dnf, a plan needs root to see which packages are marked as manually installed, and with dnf 4 also to list dependencies. If dnf is interrupted and the machine then reboots, settle cannot detect the unfinished installation: run dnf reinstall.`,
 		Example: "apt",
 	},
 }

@@ -3,7 +3,7 @@
 // resources calls it. Start at Runner.Build, then read compare.go.
 //
 // The script's argument is a verb, such as `get`, `set` or `remove`. `get` prints the object's properties as NAME=VALUE,
-// and directives such as `@drift`; cmd/settle/docs/servers/types.md documents them. In identifiers, "program" is the script, and a
+// and directives such as `@drift`; cmd/settle/docs/servers/type-format.md documents them. In identifiers, "program" is the script, and a
 // "leftover" is an orphaned object: no longer declared, but still on the host.
 package programs
 

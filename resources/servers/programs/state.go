@@ -15,7 +15,7 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// The directives that `get` may print besides property values. Each may be repeated. See cmd/settle/docs/servers/types.md.
+// The directives that `get` may print besides property values. Each may be repeated. See cmd/settle/docs/servers/type-format.md.
 const (
 	saysSame    = "@same"
 	saysDiffers = "@differs"

@@ -11,7 +11,9 @@ const example = `- docker:
 
 const more = `With apt it writes /etc/apt/sources.list.d/NAME.sources, and the key to /etc/apt/keyrings/settle-NAME.asc, where it serves this repository alone. With dnf it writes /etc/yum.repos.d/NAME.repo with gpgcheck, and /etc/pki/rpm-gpg/settle-NAME.asc. A key that does not match is a failure, and nothing is written.
 
-Packages wait for the repositories of the manifest, and update the index before they install. A package that a repository requires, such as ca-certificates, goes first.`
+Packages wait for the repositories of the manifest, and update the index before they install. A package that a repository requires, such as ca-certificates, goes first.
+
+The resource fails if another file conflicts with it: with apt, the same url and suite with another key; with dnf, the same id in a file that dnf reads first. If such a file appears later, as from a package, each run warns.`
 
 var properties = []model.Property{
 	{
@@ -20,7 +22,7 @@ var properties = []model.Property{
 	},
 	{
 		Name: "ensure", Kind: model.Choice, Choices: []string{"present", "absent"}, Default: "present", Meaning: "present, or absent: its files are removed",
-		More:    `Packages from the repository stay installed, and so does a key that dnf has imported.`,
+		More:    `Packages from the repository stay installed, and so does a key that dnf has imported. If another file lists the same repository, it stays active.`,
 		Example: "absent",
 	},
 	{
@@ -42,7 +44,7 @@ var properties = []model.Property{
 	},
 	{
 		Name: "key", Kind: model.Texts, Default: "the keys that the system trusts", Meaning: "the OpenPGP key that signs it: a file, an https URL, its text in ASCII armor, or a list of them",
-		More:    `The key may be binary or in ASCII armor. A URL needs fingerprint or checksum. settle downloads it only when the keyring is missing or was changed, when the declaration has changed, and without checksum when the key or one of its subkeys has expired. A plan downloads nothing. When another source of apt has the same url and suite, apt demands the same keyring for both. settle then names the keyring of that source, if key is not given or holds all its keys.`,
+		More:    `The key may be binary or in ASCII armor. A URL needs fingerprint or checksum. settle downloads it only when the keyring is missing or was changed, when the declaration has changed, and without checksum when the key or one of its subkeys has expired. If that gives no valid key, the repository is unmet. A plan downloads nothing. When another source of apt has the same url and suite, apt demands the same keyring for both. settle then names the keyring of that source, if key is not given or holds all its keys.`,
 		Example: "https://download.docker.com/linux/debian/gpg",
 	},
 	{
@@ -56,7 +58,7 @@ var properties = []model.Property{
 	},
 	{
 		Name: "priority", Kind: model.Int, Default: "apt: 500, dnf: 99", Meaning: "how much its packages are preferred: with apt the higher number wins, with dnf the lower one",
-		More:    `With apt it writes a pin to /etc/apt/preferences.d/settle-NAME.pref. The pin names the host of url. When another source has the same host it names the suites, and settle warns when these are not its own either.`,
+		More:    `With apt it writes a pin to /etc/apt/preferences.d/settle-NAME.pref. apt cannot pin by URL, so the pin names the host of url. When another source has the same host it names the suites, and settle warns when these are not its own either.`,
 		Example: "900",
 	},
 	{

@@ -11,7 +11,11 @@ const example = `- nginx:
 
 const more = `settle looks at the service itself, in a plan too: no creates, onlyif or unless is needed. With systemd it runs systemctl show, and systemctl is-enabled for units that are not enabled, once for all services; with OpenRC it runs rc-service status.
 
-A service that is as declared is left alone. Only a change of a resource to which it subscribes restarts it. It waits for files of the manifest that are its unit file or drop-ins. systemd loads such a file as soon as settle has changed it (daemon-reload), also when no service is declared.
+A service that is as declared is left alone. Only a change of a resource to which it subscribes restarts it. It waits for files of the manifest that are its unit file or drop-ins. systemd loads such a file as soon as settle has changed it (daemon-reload), also when no service is declared. That needs root and a running systemd, and restarts nothing. If it fails, or the run is killed first, the next apply begins with it.
+
+If a plan finds no unit, the service "may run" after a package or a command that has work, and fails otherwise. Without require on that resource, it also fails if its name looks like a typo for an existing unit, or if parallel is above 1.
+
+To start or restart a socket whose service runs, settle restarts that service and its dependents. A plan names them, unless the socket is new. A service with a refresh of its own then restarts twice.
 
 A failure shows the last lines that the service wrote.`
 
@@ -33,11 +37,11 @@ Where no service manager runs, as in a container or while an image is built, onl
 	},
 	{
 		Name: "enable", Kind: model.Bool, Default: "unchanged", Meaning: "whether the service starts at boot",
-		More: `A static unit has no [Install] section, and a generated one comes from another file such as /etc/fstab. Neither can be enabled. That is a warning, but a static unit of your own that no timer, socket or path starts is unmet.
+		More: `A static unit has no [Install] section, and a generated one comes from another file such as /etc/fstab. Neither can be enabled. That is a warning, but a static unit of your own that no timer, socket or path starts is unmet. With true, a unit that is only linked or enabled-runtime is enabled.
 
 When the [Install] section of an enabled unit changes, settle makes the links that it newly asks for, and removes those that it no longer asks for. Other links stay, such as those of systemctl add-wants.
 
-systemd does not report whether an indirect unit is enabled (its [Install] section names other units). Each run enables it, and a plan says "may run". It counts as changed only when systemctl made a link.
+systemd does not report whether an indirect unit is enabled (its [Install] section names other units). Each run enables it, and a plan says "may run". It counts as changed only when systemctl made a link. With false, settle disables the units under its Also=, unless the manifest enables one of them.
 
 With OpenRC a service is added to the runlevel default. One in boot or sysinit is enabled, too.`,
 		Example: "true",
@@ -54,7 +58,11 @@ With OpenRC a service is added to the runlevel default. One in boot or sysinit i
 
 With on_refresh: check the guards decide: the service takes the refresh when they pass. When onlyif fails, the refresh stays owed.
 
-A refresh that fails stays owed: the next run tries it again.`,
+A refresh that fails stays owed: the next run tries it again.
+
+A refresh of a unit such as postgresql fails if it brings down a running part, such as postgresql@15-main. With undo: auto, the run is then rolled back if the part had been up for ten seconds. Otherwise the next apply repeats the refresh.
+
+While sshd gets its ports from ssh.socket, it is restarted instead of reloaded, because a reload would close those ports on Debian.`,
 		Example: "reload",
 	},
 	{

@@ -7,7 +7,7 @@ var properties = []model.Property{
 	{
 		Name: "ensure", Kind: model.Choice, Choices: []string{"present", "absent"}, Default: "present", Example: "absent",
 		Meaning: "whether the account must exist",
-		More:    "settle refuses to remove root, the user who runs it through sudo, and a user with running processes.",
+		More:    "settle refuses to remove root, the user who runs it through sudo, and a user with running processes. Running processes also prevent a change of uid or home. A group with ensure: absent is removed after the users are applied.",
 	},
 	{
 		Name: "uid", Kind: model.Int, Default: "unchanged; new users: a free one", Example: "2000",
@@ -49,7 +49,7 @@ var properties = []model.Property{
 	{
 		Name: "ssh_keys", Kind: model.Texts, Default: "unchanged", Example: "[]",
 		Meaning: "exactly these lines are in .ssh/authorized_keys of the home; [] revokes all keys",
-		More:    "Each is the line of a .pub file, with options in front if you need them. A text of several lines is read as an authorized_keys file. The plan shows each key that comes or goes by its fingerprint. The directory gets mode 0700 and the file 0600, and both belong to the user. If one of them is a link, the resource fails. The user is unmet if sshd would ignore the keys, or accepts others from authorized_keys2.",
+		More:    "Each is the line of a .pub file, with options in front if you need them. A text of several lines is read as an authorized_keys file. The plan shows each key that comes or goes by its fingerprint. The directory gets mode 0700 and the file 0600, and both belong to the user. If one of them is a link, the resource fails, but locked: true still locks the account. The user is unmet if sshd would ignore the keys, or accepts others from authorized_keys2.",
 	},
 	{
 		Name: "ssh_key_pair", Kind: model.Choice, Choices: []string{"ed25519", "ecdsa", "rsa"}, Example: "ed25519",

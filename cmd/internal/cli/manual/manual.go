@@ -18,10 +18,16 @@ import (
 
 // Manual holds the manual's pages and the display settings.
 type Manual struct {
-	Folders  []fs.FS // the first contains both index pages; other page names must be unique across folders
+	Folders  []Folder // the first contains both index pages; other page names must be unique across folders
 	Commands []string
 	Columns  int
 	Color    bool
+}
+
+// Folder is a directory of pages.
+type Folder struct {
+	fs.FS
+	Weight float64 // the search multiplies the scores of its pages by this number
 }
 
 // Topic is a page that the index lists.
@@ -36,11 +42,18 @@ const (
 // indexFiles maps the topic of an index page to its file.
 var indexFiles = map[string]string{index: "README.md", serverIndex: "servers/README.md"}
 
-// The sections of these pages, such as package or exit-codes, are topics by themselves.
-var (
-	propertyPages  = []string{"properties", "server-properties"}
-	referencePages = []string{"reference", "ci-reference", "server-reference"}
-)
+// reference is the page whose sections, such as exit-codes, are topics by themselves.
+const reference = "reference"
+
+// aliases maps further names to topics. Roles, timers and scripts on users' machines print these names.
+var aliases = map[string]string{
+	"ten-minutes": "tour", "pipelines": "ci", "daily": "troubleshooting", "alerts": "monitoring", "catalogue": "roles",
+	"server-undo": "rollback", "server-pipelines": "unattended", "server-provision": "choria", "server-migrating": "from-ansible",
+	"logins#who-must-get-in": "access#who-must-get-in", "logins#who-must-stay-out": "access#who-must-stay-out",
+}
+
+// ErrNoTopic is the error of [Manual.Show] for a name that is no topic.
+var ErrNoTopic = errors.New("no command or topic")
 
 // guideSuffix is appended to the topic of a page that has the same name as a command.
 const guideSuffix = "-guide"
@@ -67,10 +80,16 @@ func (m *Manual) findTopic(file string) string {
 		return serverIndex
 	case name == "README":
 		return index
-	case slices.Contains(m.Commands, name):
-		return name + guideSuffix
 	}
-	return name
+	return m.nameTopic(name)
+}
+
+// nameTopic returns the topic of a page.
+func (m *Manual) nameTopic(page string) string {
+	if slices.Contains(m.Commands, page) {
+		return page + guideSuffix
+	}
+	return page
 }
 
 // leavesManual reports whether a link target is outside the folders of the manual, like the repository's README.md.
@@ -104,59 +123,39 @@ func (m *Manual) listIndexed(page string) (topics []Topic) {
 	return topics
 }
 
-// Show formats a page, or one section for TOPIC#SECTION. For a resource type without its own page, it shows the type's
-// section of the properties. A section of the reference, such as exit-codes, needs no page name either.
+// Show formats a page, or one section for TOPIC#SECTION. TOPIC-reference is another name of TOPIC.
 func (m *Manual) Show(topic string) (string, error) {
-	name, section, _ := strings.Cut(strings.ToLower(topic), "#")
-	name = strings.TrimSuffix(name, ".md")
+	lower := strings.Replace(strings.ToLower(topic), ".md", "", 1)
+	name, anchor, _ := strings.Cut(cmp.Or(aliases[lower], lower), "#")
+	name = cmp.Or(aliases[name], strings.TrimSuffix(name, "-"+reference))
 	blocks := parse(m.read(name))
 	switch {
 	case len(blocks) == 0:
-		blocks = selectSection(m.parsePages(slices.Concat(propertyPages, referencePages)), name)
-	case section != "":
-		blocks = selectSection(blocks, section)
+		blocks = selectSection(parse(m.read(reference)), name)
+	case anchor != "":
+		blocks = selectSection(blocks, anchor)
 		if len(blocks) == 0 {
-			return "", fmt.Errorf("the page has no section %q; settle help %s shows all of it", section, m.findTopic(name+".md"))
+			return "", fmt.Errorf("the page has no section %q; settle help %s shows all of it", anchor, m.nameTopic(name))
 		}
 	}
 	if len(blocks) == 0 {
-		return "", m.refuse(topic)
+		return "", fmt.Errorf("%w %q%s", ErrNoTopic, topic, m.suggest(topic))
 	}
 	return m.layOut(blocks), nil
 }
 
-// parsePages returns the blocks of several pages, one page after the other.
-func (m *Manual) parsePages(topics []string) (blocks []block) {
-	for _, topic := range topics {
-		blocks = append(blocks, parse(m.read(topic))...)
-	}
-	return blocks
-}
-
-func (m *Manual) refuse(topic string) error {
+// suggest returns the end of a message that names a similar command or topic, or "".
+func (m *Manual) suggest(topic string) string {
 	names := slices.Clone(m.Commands)
-	for _, t := range m.ListTopics() {
-		names = append(names, t.Name)
-	}
-	words := strings.ReplaceAll(topic, "-", " ")
-	for _, b := range m.parsePages(propertyPages) {
-		if b.level > 1 {
-			names = append(names, anchorOf(b.section))
+	for _, s := range m.listSections() {
+		if s.heading == "" {
+			names = append(names, s.topic)
 		}
 	}
-	advice := []string{fmt.Sprintf("no command or topic %q", topic)}
 	if near := cmp.Or(cmdline.CommandReplacements[topic], spelling.Suggest(topic, names)); near != "" {
-		advice[0] += fmt.Sprintf("; did you mean %q?", near)
+		return fmt.Sprintf("; did you mean %q?", near)
 	}
-	hits := m.listHits(words)
-	for _, h := range hits[:min(len(hits), 3)] {
-		advice = append(advice, "see settle help "+h.place)
-	}
-	next := "settle help lists the topics"
-	if len(hits) > 0 {
-		next = "settle help --search " + words + " lists all places"
-	}
-	return errors.New(strings.Join(append(advice, next), "\n"))
+	return ""
 }
 
 // selectSection returns the blocks from the heading with this anchor up to the next heading of the same or a higher level.

@@ -1,7 +1,6 @@
 package manual
 
 import (
-	"slices"
 	"strings"
 
 	"github.com/settle-cm/settle/model"
@@ -25,7 +24,7 @@ var (
 	itemMark    = model.Pattern(`^ *(-|\d+\.) `)
 	// linkOrCode matches a code span, a link (capturing text and target) or a bold marker. Code spans match first, so that
 	// their content is not treated as markup.
-	linkOrCode = model.Pattern("`[^`]*`" + `|!?\[([^\[\]]+)\]\(([^)\s]+)\)|\*\*`)
+	linkOrCode = model.Pattern("`[^`]*`" + `|!?\[([^\[\]]+)\]\(([^)\s]*)\)|\*\*`)
 )
 
 func parse(page string) (blocks []block) {
@@ -110,18 +109,4 @@ func replaceMarkup(text string, word func(text, target string) string) string {
 // removeMarkup converts inline Markdown to plain text.
 func removeMarkup(text string) string {
 	return strings.ReplaceAll(replaceMarkup(text, func(text, _ string) string { return text }), "`", "")
-}
-
-// listTexts returns the block's searchable strings. It omits prose that lacks one of the lower-case fragments, because
-// removing markup is slow.
-func (b *block) listTexts(fragments []string) []string {
-	texts := []string{b.text}
-	for _, row := range b.rows {
-		texts = append(texts, strings.Join(row, ": "))
-	}
-	texts = slices.DeleteFunc(texts, func(text string) bool { return !hasAll(text, fragments, strings.Index) })
-	for i := range texts {
-		texts[i] = removeMarkup(texts[i])
-	}
-	return append(texts, b.code...)
 }

@@ -2,130 +2,145 @@ package manual
 
 import (
 	"cmp"
+	"math"
 	"slices"
 	"strings"
-	"unicode"
-	"unicode/utf8"
 
 	"github.com/settle-cm/settle/cmd/internal/report/columns"
 )
 
-// position is where on a page a search match occurs. Lower values rank higher.
-type position int
+// mostHits is how many sections a search lists. They fit a screen.
+const mostHits = 10
 
+// The ranking is BM25, with extra weight for a term in the heading or the title.
 const (
-	inName position = iota
-	inTitle
-	inIndex
-	inHeading
-	inBody
+	saturation    = 1.2  // BM25's k1: how soon further matches in a text stop adding to the score
+	lengthPenalty = 0.6  // BM25's b
+	usualLength   = 1000 // of a section, in bytes
+	usualHeading  = 25   // in bytes; a term counts less in a longer heading
+	headingWeight = 1.3
+	titleWeight   = 0.6
+	lineWeight    = 0.5 // for the terms that stand together in one line
 )
 
-// passage is the unit of search: all search words must occur in the same passage.
-type passage struct {
-	place    string // TOPIC or TOPIC#SECTION
-	position position
-	text     string
-	shown    string // source of the excerpt in search results
+// hit is a section with at least one term.
+type hit struct {
+	*section
+	strengths []float64 // of each term; 0 if the section lacks the term
+	score     float64
+	line      string // the line with the most terms
 }
 
-// hit is a search result: a section, and an excerpt of its best matching passage.
-type hit struct{ place, excerpt string }
-
-// Search lists the sections in which one paragraph, table row or code line contains all the words, ignoring case.
-func (m *Manual) Search(words string) string {
+// Search lists the sections that match the words of a query best, each with an excerpt. It returns "" if no section has
+// one of the words.
+func (m *Manual) Search(query string) string {
+	terms := parseTerms(query)
 	var found strings.Builder
-	for _, h := range m.listHits(words) {
-		excerpt := strings.ReplaceAll(columns.Shorten(h.excerpt, m.Columns-6), "…", "...")
-		found.WriteString(m.embolden(h.place) + "\n    " + excerpt + "\n")
+	for _, h := range rank(m.listSections(), terms) {
+		excerpt := strings.ReplaceAll(columns.Shorten(cutExcerpt(h.line, terms), m.Columns-6), "…", "...")
+		found.WriteString(m.embolden(h.name()) + "\n    " + excerpt + "\n")
 	}
 	return found.String()
 }
 
-// listHits returns the matching sections, ordered by position and then by index order. Substring matches come after
-// whole-word matches.
-func (m *Manual) listHits(words string) (hits []hit) {
-	wanted := strings.Fields(strings.ToLower(words))
-	if len(wanted) == 0 {
-		return nil
-	}
-	passages := m.listPassages(listFragments(words))
-	slices.SortStableFunc(passages, func(a, b passage) int { return cmp.Compare(a.position, b.position) })
-	isListed := map[string]bool{}
-	for _, find := range []finder{findWord, strings.Index} {
-		for _, p := range passages {
-			if !isListed[p.place] && hasAll(p.text, wanted, find) {
-				isListed[p.place] = true
-				hits = append(hits, hit{p.place, cutExcerpt(p.shown, wanted[0], find)})
-			}
+// rank returns the best sections, best first.
+func rank(sections []section, terms []term) []hit {
+	var hits []hit
+	for i := range sections {
+		if h := match(&sections[i], terms); slices.ContainsFunc(h.strengths, func(s float64) bool { return s > 0 }) {
+			hits = append(hits, h)
 		}
 	}
-	return hits
+	rarities := measureRarities(hits, len(terms), len(sections))
+	for i := range hits {
+		hits[i].addScore(hits[i].strengths, rarities)
+	}
+	hits = keepBest(hits, 3*mostHits) // reading each line of all hits would take too long
+	for i := range hits {
+		hits[i].addBestLine(terms, rarities)
+	}
+	return keepBest(hits, mostHits)
 }
 
-// listFragments returns the runs of letters in the search words, in lower case. A passage that matches has them in its
-// Markdown too, because the manual has no markup between two letters.
-func listFragments(words string) []string {
-	return strings.FieldsFunc(strings.ToLower(words), func(r rune) bool { return !unicode.IsLetter(r) })
+// match measures how strongly a section has each term.
+func match(s *section, terms []term) hit {
+	h := hit{section: s, strengths: make([]float64, len(terms))}
+	text, title := strings.ToLower(s.text), strings.ToLower(s.title)
+	heading := cmp.Or(strings.ToLower(s.heading), title)
+	norm := saturation * (1 - lengthPenalty + lengthPenalty*float64(len(text))/usualLength)
+	inHeading := headingWeight * min(1, math.Sqrt(usualHeading/float64(len(heading))))
+	for i := range terms {
+		n := terms[i].count(text)
+		h.strengths[i] = n/(n+norm) + inHeading*min(terms[i].count(heading), 1) + titleWeight*min(terms[i].count(title), 1)
+	}
+	return h
 }
 
-// listPassages returns the passages that may have all fragments, in index order.
-func (m *Manual) listPassages(fragments []string) (all []passage) {
-	for _, t := range m.ListTopics() {
-		place := t.Name
-		for _, b := range parse(m.read(t.Name)) {
-			at := inBody
-			switch {
-			case b.level == 1:
-				title := removeMarkup(b.text)
-				subject := title + ": " + removeMarkup(t.Summary)
-				all = append(all, passage{place, inName, t.Name, subject}, passage{place, inTitle, title, subject}, passage{place, inIndex, subject, subject})
-				continue
-			case b.level > 1:
-				place = t.Name + "#" + anchorOf(b.section)
-				at = inHeading
-			}
-			for _, text := range b.listTexts(fragments) {
-				all = append(all, passage{place, at, text, text})
-			}
+// measureRarities returns the inverse document frequency of each term, as its share of the sum for all terms.
+func measureRarities(hits []hit, terms, sections int) []float64 {
+	rarities, sum := make([]float64, terms), 0.0
+	for i := range rarities {
+		n := 0.5
+		for _, h := range hits {
+			n += math.Ceil(min(h.strengths[i], 1))
+		}
+		rarities[i] = math.Log1p(float64(sections) / n)
+		sum += rarities[i]
+	}
+	for i := range rarities {
+		rarities[i] /= sum
+	}
+	return rarities
+}
+
+// addScore adds the weighted strengths. It scales their sum by the share of the terms that are present, so that a section
+// with all terms beats a section that has one term in its heading.
+func (h *hit) addScore(strengths, rarities []float64) {
+	sum, present := 0.0, 0.0
+	for i, strength := range strengths {
+		sum += rarities[i] * strength
+		present += rarities[i] * min(5*strength, 1)
+	}
+	h.score += h.weight * sum * present
+}
+
+// addBestLine finds the line with the most terms, and adds it to the score. Prose wins over code.
+func (h *hit) addBestLine(terms []term, rarities []float64) {
+	best, most, isCode := make([]float64, len(terms)), -1.0, false
+	for line := range strings.Lines(h.text) {
+		isFence := strings.HasPrefix(line, "```")
+		if isCode = isCode != isFence; isFence || strings.TrimSpace(line) == "" {
+			continue
+		}
+		lower, strengths, sum := strings.ToLower(line), make([]float64, len(terms)), 0.0
+		for i := range terms {
+			strengths[i] = lineWeight * min(terms[i].count(lower), 1)
+			sum += rarities[i] * strengths[i]
+		}
+		if isCode {
+			sum *= 0.9
+		}
+		if sum > most {
+			best, most, h.line = strengths, sum, line
 		}
 	}
-	return all
+	h.addScore(best, rarities)
 }
 
-// finder returns the index of a word in a text, or -1.
-type finder func(text, word string) int
-
-// findWord finds a whole word, or its plural.
-func findWord(text, word string) int {
-	for from := 0; ; {
-		i := strings.Index(text[from:], word)
-		if i < 0 {
-			return -1
-		}
-		i += from
-		before, _ := utf8.DecodeLastRuneInString(text[:i])
-		after, _ := utf8.DecodeRuneInString(strings.TrimPrefix(text[i+len(word):], "s"))
-		if !unicode.IsLetter(before) && !unicode.IsLetter(after) {
-			return i
-		}
-		from = i + 1
-	}
+func keepBest(hits []hit, n int) []hit {
+	slices.SortStableFunc(hits, func(a, b hit) int { return cmp.Compare(b.score, a.score) })
+	return hits[:min(len(hits), n)]
 }
 
-func hasAll(text string, wanted []string, find finder) bool {
-	lower := strings.ToLower(text)
-	return !slices.ContainsFunc(wanted, func(word string) bool { return find(lower, word) < 0 })
-}
-
-// cutExcerpt returns text starting shortly before word, or all of text if word does not occur.
-func cutExcerpt(text, word string, find finder) string {
+// cutExcerpt returns a line without markup, from shortly before its first term.
+func cutExcerpt(line string, terms []term) string {
 	const wordsBefore = 4
-	lower := strings.ToLower(text)
-	before := lower[:max(find(lower, word), 0)]
-	words := strings.Fields(text)
-	if skipped := len(strings.Fields(before)) - wordsBefore; skipped > 0 {
-		words = slices.Replace(words, 0, skipped, "...")
+	words := strings.Fields(removeMarkup(strings.Trim(line, "|\n")))
+	first := slices.IndexFunc(words, func(word string) bool {
+		return slices.ContainsFunc(terms, func(t term) bool { return t.count(strings.ToLower(word)) > 0 })
+	})
+	if first > wordsBefore {
+		words = slices.Replace(words, 0, first-wordsBefore, "...")
 	}
 	return strings.Join(words, " ")
 }

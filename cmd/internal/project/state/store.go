@@ -57,9 +57,9 @@ func Refuse(err error) *exit.Refusal {
 		return nil
 	}
 	if _, ok := errors.AsType[*journal.Held](err); ok {
-		return &exit.Refusal{Code: exit.Later, Err: err, Topic: "daily"}
+		return &exit.Refusal{Code: exit.Later, Err: err, Topic: "state#one-apply-at-a-time"}
 	}
-	return &exit.Refusal{Code: exit.Unwritten, Err: err, Topic: "daily"}
+	return &exit.Refusal{Code: exit.Unwritten, Err: err, Topic: "state"}
 }
 
 // DescribeLostJournal returns the warning for a missing journal in a state directory that still has reports of earlier

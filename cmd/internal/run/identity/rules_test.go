@@ -211,12 +211,13 @@ func TestAPlanDoesNotSayThatItHasRenamed(t *testing.T) {
 func findMessages(t *testing.T, pattern string) []string {
 	t.Helper()
 	var messages []string
-	for _, name := range []string{"reference/state-reference.md", "servers/server-identity.md"} {
+	for _, name := range []string{"reference/state.md", "servers/ssh.md"} {
 		page, err := os.ReadFile("../../../settle/docs/" + name)
 		if err != nil {
 			t.Fatal(err)
 		}
 		_, text, _ := strings.Cut(string(page), " The usual messages\n") // the tables before it have no messages
+		text, _, _ = strings.Cut(text, "\n## ")
 		for _, found := range regexp.MustCompile(pattern).FindAllStringSubmatch(text, -1) {
 			messages = append(messages, found[1])
 		}

@@ -159,7 +159,7 @@ func (s *session) openRecord(ctx context.Context, q *Request) (*undo.Record, *ex
 		if kept := record.FindUnavailable(ctx, q.Order, s.scope.NewReversers()); kept != nil {
 			const message = "%s: cannot roll back %s of run %s: %s; --force keeps that change, and rolls back the others"
 			record, refused = nil, exit.Refuse(exit.Failed, message, l.Report.Manifest, kept.ID, record.Run(), kept.Reason).
-				See("state-reference#a-state-that-travels")
+				See("state#a-state-that-travels")
 		}
 	}
 	if record != nil {

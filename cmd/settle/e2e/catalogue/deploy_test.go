@@ -23,7 +23,7 @@ func (w web) extendGuide(t *testing.T) {
 	t.Helper()
 	const query = "runuser -u postgres -- psql -Atc "
 	w.guide.save(t, "worker", readExample(t, "application.md", "## Workers"))
-	w.guide.save(t, "pins", readExample(t, "server-undo.md", "`pins` lists"))
+	w.guide.save(t, "pins", readExample(t, "rollback.md", "`pins` lists"))
 	w.guide.expect(t, "cp shop.yaml first; cat worker >>shop.yaml; settle apply --strict; cat /var/lib/app-shop/media/worker", 0, "v1")
 	// The health page does not ask the database, so only the role postgres notices the former password.
 	w.guide.expect(t, `settle secret set shop-secrets.yaml.age database_password --generate --force

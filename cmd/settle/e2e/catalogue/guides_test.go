@@ -30,7 +30,7 @@ func TestGuides(t *testing.T) {
 		{"new-server.md", e.reading(readGuide(t, "new-server.md"))},
 		{"application.md", e.reading(readGuide(t, "application.md"))},
 		{"backups.md", e.backUp},
-		{"alerts.md", e.reading(readAlerts(t))},
+		{"monitoring.md", e.reading(readAlerts(t))},
 		{"several-hosts.md", e.reading(readSeveralHosts(t, e.laptop.Machine))},
 		{"everything works", e.expectWorking},
 	} {

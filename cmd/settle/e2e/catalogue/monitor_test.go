@@ -27,10 +27,10 @@ func (p project) prepareMonitor(t *testing.T) {
 printf '#!/bin/sh\nexec /usr/bin/df "$@" /mnt/data\n' >/usr/sbin/df; chmod +x /usr/sbin/df`, 0)
 }
 
-// readAlerts returns alerts.md up to its example for an empty directory, with the receiver of the tests.
+// readAlerts returns monitoring.md up to its example for an empty directory, with the receiver of the tests.
 func readAlerts(t *testing.T) string {
 	t.Helper()
-	page := readGuide(t, "alerts.md", "ntfys://ntfy.sh/YOUR-TOPIC", "ntfy://127.0.0.1:8025/topic",
+	page := readGuide(t, "monitoring.md", "ntfys://ntfy.sh/YOUR-TOPIC", "ntfy://127.0.0.1:8025/topic",
 		"https://hc-ping.com/YOUR-CHECK", "http://127.0.0.1:8025/beat")
 	return upTo(t, page, "## An alert of your own")
 }

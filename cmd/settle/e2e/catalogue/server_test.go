@@ -28,7 +28,7 @@ func TestRentedServer(t *testing.T) {
 		{"another password", r.changePassword},
 		{"a lost server", r.loseServer},
 		{"sftp", r.restoreElsewhere},
-		{"alerts.md", r.watch},
+		{"monitoring.md", r.watch},
 		{"alerts of baseline", r.breakBaseline},
 		{"alerts of access", r.addOutsider},
 		{"failing dump", r.failDump},

@@ -52,7 +52,7 @@ func must[T any](value T, err error) T {
 	return value
 }
 
-// enrollment is a machine with the examples for several servers from server-provision.md.
+// enrollment is a machine with the examples for several servers from choria.md.
 type enrollment struct {
 	box
 	issuer ed25519.PrivateKey
@@ -116,7 +116,7 @@ var savedHelper = regexp.MustCompile("Save the helper \\[\\S+\\]\\((\\S+)\\) as 
 // writePage makes the directories and files of the page, copies the helpers that it links to, and returns its applies.
 func (e *enrollment) writePage(t *testing.T) (applies []string) {
 	t.Helper()
-	_, page, _ := strings.Cut(string(must(os.ReadFile("../../docs/servers/server-provision.md"))), "\n## Several servers\n")
+	_, page, _ := strings.Cut(string(must(os.ReadFile("../../docs/servers/choria.md"))), "\n## Several servers\n")
 	page, _, _ = strings.Cut(page, "\n## ")
 	for _, block := range regexp.MustCompile("(?s)(?:<!-- file: (\\S+) -->\n)?```\\w+\n(.*?)```").FindAllStringSubmatch(page, -1) {
 		switch {

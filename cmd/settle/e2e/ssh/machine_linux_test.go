@@ -96,7 +96,7 @@ E`, web1.knownHost(t), web2.knownHost(t), web2.port, closed, web1.port), 0)
 
 var pageExit = regexp.MustCompile(`# exit (\d+)$`)
 
-// testPage types the commands of the page, and writes the files that it shows.
+// testPage types the commands of the page's walk-through, and writes the files that it shows.
 func (b box) testPage(t *testing.T) {
 	page, err := os.ReadFile("../../docs/servers/ssh.md")
 	if err != nil {
@@ -109,7 +109,11 @@ func (b box) testPage(t *testing.T) {
 	// sshd listens on loopback, and the test logs in as admin, who has sudo.
 	filled := strings.NewReplacer("198.51.100.1", "127.0.0.1", "[root]", "[root, admin]").Replace(string(example))
 	b.Shell(t, "chmod 644 "+b.Write(t, "server.yaml", filled))
-	blocks := regexp.MustCompile("(?s)(?:<!-- file: (\\S+) -->\n)?```\\w+\n(.*?)```").FindAllStringSubmatch(string(page), -1)
+	walk, _, found := strings.Cut(string(page), "\n## Jump hosts")
+	if !found {
+		t.Fatal("the page lacks the heading that ends the walk-through")
+	}
+	blocks := regexp.MustCompile("(?s)(?:<!-- file: (\\S+) -->\n)?```\\w+\n(.*?)```").FindAllStringSubmatch(walk, -1)
 	if len(blocks) < 4 {
 		t.Fatalf("the page has %d blocks", len(blocks))
 	}

@@ -5,7 +5,11 @@ description: |
   and one message when they are gone. A pause silences it, but for no longer than max_silence.
 
   A file system that is over 90 % full is a fault, and at 98 % a second one.
-  So is a volume of /etc/fstab that has become read-only.
+  So is a volume of /etc/fstab that has become read-only, unless its entry has ro, noauto or bind.
+
+  A message has at most 1,000 characters, and faults with the same text share a line.
+  The monitor keeps its state in both /run/settle-monitor and /var/lib/settle-monitor,
+  so it works while one of them is full, and a reboot repeats no message.
 
   An apply that changes "to" or "heartbeat" tests both, and fails unless they work.
   "systemctl start settle-monitor-NAME" makes a round now, and "journalctl -u settle-monitor-NAME" shows the messages.

@@ -107,7 +107,8 @@ type variants struct {
 	present []string // the lines that sshd prints for config
 }
 
-// newVariants returns nil if sshd cannot print its settings.
+// newVariants returns nil if sshd cannot print its settings. The comparison is then skipped, as for a stopped sshd
+// before OpenSSH 9.3, which lacks /run/sshd.
 func newVariants(ctx context.Context, env *kit.Env) *variants {
 	config, err := os.ReadFile(ConfigFile)
 	if err != nil {

@@ -133,7 +133,7 @@ func (c *Command) applyPlan(ctx context.Context, run *rollout.Run) *exit.Refusal
 		show.PrintText(run.Outcomes)
 		return nil
 	}
-	refused := exit.Refuse(exit.Stale, "no host was changed: the plan %s cannot be applied to %s", c.PlanFile, model.CountNoun(len(run.Hosts)-len(waiting), "host")).See("ssh-reference#saved-plans")
+	refused := exit.Refuse(exit.Stale, "no host was changed: the plan %s cannot be applied to %s", c.PlanFile, model.CountNoun(len(run.Hosts)-len(waiting), "host")).See("ssh#saved-plans")
 	cause := cmp.Or(context.Cause(ctx), errors.New("the plan cannot be applied to another host"))
 	for _, n := range waiting {
 		run.Outcomes[n] = runinfo.HostRun{Report: c.Blank()}

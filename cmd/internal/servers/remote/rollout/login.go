@@ -184,6 +184,9 @@ func (r *Run) rejoin(ctx context.Context, n int, result client.Result, err error
 
 // reconnect tries the run's logins, long enough for the host to roll back the run several times over. A refused login is
 // retried only once, after the host has had time to roll back.
+//
+// With the default heartbeat, a connection counts as lost after 30 seconds of silence. reconnect then tries the next and
+// the previous login every 15 seconds for 10 minutes, and repeats a refused login after 3 minutes.
 func (r *Run) reconnect(ctx context.Context, n int, w *watch) (opened *client.Session, failure *client.Error) {
 	beat := r.Dialer.Beat
 	undone, end := 2*beat.Silence()+beat.Wait(), time.Now().Add(5*beat.Wait())

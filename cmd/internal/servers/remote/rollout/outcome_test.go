@@ -81,7 +81,7 @@ func TestEndingOfAllHosts(t *testing.T) {
 		code  int
 		topic string
 	}{
-		{"settle exits 1 if a host has failed", []runinfo.HostRun{undone, away}, exit.Failed, "undo-reference"},
+		{"settle exits 1 if a host has failed", []runinfo.HostRun{undone, away}, exit.Failed, "undo-guide"},
 		{"settle exits 75 if no host has failed, but one was unreachable", []runinfo.HostRun{good, away}, exit.Later, "ssh"},
 		{"a host that lacks rights leads to --sudo", []runinfo.HostRun{denied}, exit.Denied, "ssh"},
 		{"a busy host leads to the daily commands", []runinfo.HostRun{busy}, exit.Later, "daily"},

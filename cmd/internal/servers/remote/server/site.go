@@ -45,7 +45,14 @@ type Uses struct {
 	Others  []string // paths that are managed, or used as inputs
 }
 
-// OpenSite opens a project directory under home, settle's ssh directory on this host.
+// OpenSite opens a project directory under home, settle's ssh directory on this host. For a manifest NAME, home has:
+//
+//   - sites/NAME: the project. Files from outside it are in bundle.Outside.
+//   - sent/NAME: the list of uploaded files, which are the only files that an update may replace or remove.
+//   - packs/NAME: an uploaded archive, until an apply uses it.
+//   - kept/NAME/TIME: files that conflicted with project files. They are never removed.
+//   - drained/NAME: a marker that exists while the `after` hook is owed.
+//   - renamed/NAME: the previous name of a renamed manifest, under which its other paths stay.
 func OpenSite(home string, wanted wire.Site, link *Link) (*Site, error) {
 	s := &Site{Site: wanted, home: home, link: link}
 	s.Dir = s.place("sites")

@@ -14,7 +14,7 @@ func Check(name string) *model.Advice {
 	}
 	mistake := &model.Advice{Message: fmt.Sprintf("the filter %q is not supported", name), Suggestion: all.suggest(name)}
 	if mistake.Suggestion == giveValue {
-		mistake.Suggestion = "settle help templates-reference lists the filters"
+		mistake.Suggestion = "settle help templates lists the filters"
 	}
 	return mistake
 }

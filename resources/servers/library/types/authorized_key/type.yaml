@@ -3,6 +3,12 @@ description: |
 
   The other lines of authorized_keys stay. The user must not have ssh_keys, which is the whole file. A key that leaves
   the manifest is revoked, even without prune.
+
+  It needs root, and creates .ssh and authorized_keys if they are missing. In a home, settle writes with the user's permissions and
+  follows no symlink, so the user must be able to write there. The key is unmet if sshd would ignore the file. key cannot be a URL.
+
+  Before you change path to another name of the same file, as through a symlink, run settle forget for the resource. Otherwise settle
+  revokes the key, and the run fails.
 example: |
   - backup:
       user: deploy

@@ -17,8 +17,8 @@ vars:
 
       Compose reads them on its standard input, after the files, so settle writes no file with their secrets. Compose replaces no variable
       in them: a $ stays as it is, so write one $ for the $$ of a Compose file.
-  networks: {type: map, compare: false, description: "the networks of services, as in a file of Compose"}
-  volumes: {type: map, compare: false, description: "the named volumes of services, as in a file of Compose"}
+  networks: {type: map, compare: false, description: "the networks of services, as in a file of Compose. A network that differs is recreated, which restarts its containers"}
+  volumes: {type: map, compare: false, description: "the named volumes of services, as in a file of Compose. A volume that differs is kept, and is unmet"}
   build: {type: bool, default: false, compare: false, description: "build the images again whenever the project is brought up or refreshed"}
   pull: {type: bool, compare: false, description: "ask the registry in each run, and pull an image whose tag has moved; by default only a missing image is pulled"}
   wait: {type: bool, compare: false, description: "wait until the containers with a health check are healthy, and restart one that is unhealthy; the resource fails if that does not help"}

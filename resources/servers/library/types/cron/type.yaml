@@ -3,6 +3,10 @@ description: |
 
   The file is /etc/cron.d/settle-NAME, with `_` for each character but ASCII letters, digits and `-`. Only root can read it.
   Without `ansible`, crontabs are left alone. Pruning keeps the user of a job, and the absolute paths in its command.
+
+  A job is identified by its name alone. Before you change user or file of a job with ansible: true, or drop ansible, apply the job once
+  with ensure: absent. Otherwise the previous copy stays, without a note.
+  The job is unmet if, at the end of the run, cron is not installed, or its systemd service is stopped or disabled.
 example: |
   - backup: {schedule: "30 2 * * *", command: "/usr/local/bin/backup >/var/log/backup-$(date +%F).log"}
 vars:

@@ -20,7 +20,7 @@ vars:
     default: HEAD
     pattern: '^[^-\s*?:~^\[\\][^\s*?:~^\[\\]*$'
     compare: false
-    description: a tag, a branch or a commit; HEAD is the default branch. A checkout that has the tag or the commit needs no remote
+    description: a tag, a branch or a commit; HEAD is the default branch. A checkout that has the tag or the commit needs no remote. On a switch to a tag that exists locally, the remote's tag wins if the remote answers
   user:
     type: string
     description: the user who owns the checkout and runs git. settle creates the directory for this user

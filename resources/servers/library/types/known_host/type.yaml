@@ -2,6 +2,8 @@ description: |
   the public keys by which ssh recognises a server, in known_hosts
 
   A declared key replaces the host's other keys of the same type, also under a hashed name. All other lines stay.
+
+  It needs root, and runs before git resources. To remove all keys of a server, write ensure: absent without key.
 example: |
   - git.example.org:
       key: ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIL1xcy6SudnbA2gSLttyqoKDMk+s112+iK+QrJWIHAsU

@@ -4,6 +4,9 @@ description: |
   settle logs in as root through the socket, or as /root/.my.cnf says. It refuses a change that would end that login. No log of
   the server gets a password, except the general log if that login lacks the privilege SUPER. Roles and grants on columns or routines stay.
   MySQL does not report `all on *.*`, so list those privileges there.
+
+  When the resource leaves the manifest, settle locks an account that it has created, which needs MariaDB 10.4 or MySQL 5.7. A password
+  lifetime of 50,000 days or more marks that lock, and declaring the account again lifts only such a lock.
 example: |
   - shop: {password: correct-horse, grants: ["all on shop.*", "select, insert on stats.visits"]}
 vars:

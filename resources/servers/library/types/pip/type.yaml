@@ -32,7 +32,7 @@ vars:
     description: keep the packages at the newest versions that the requirements allow. Each run asks the index. It needs pip 22.2
   user:
     type: string
-    description: the user who owns the environment and runs pip
+    description: the user who owns the environment and runs pip. pip always runs with the umask 022
   python:
     default: python3
     description: the interpreter of the environment

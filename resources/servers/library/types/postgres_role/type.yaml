@@ -10,7 +10,8 @@ vars:
     secret: true
     description: >-
       the password or its SCRAM verifier; "" removes the password. No log gets it. On a machine without perl the server hashes
-      a new password, so its module passwordcheck applies, and PostgreSQL 10 can compare only a verifier
+      a new password, so its module passwordcheck applies, and PostgreSQL 10 can compare only a verifier.
+      A password that is stored as MD5 is hashed again with SCRAM if pg_hba.conf asks for scram-sha-256
   login: {default: true, description: whether the role may log in}
   superuser: {type: bool, description: whether the role may do everything}
   createdb: {type: bool, description: whether the role may create databases}

@@ -2,6 +2,7 @@ description: |
   the mode of SELinux, now and at boot
 
   Switching SELinux on or off needs a reboot. A machine on which it was off boots permissive and labels its files, and the next apply makes it enforcing.
+  settle does not edit the kernel's command line. If selinux=0 or enforcing= there overrides the mode, the resource is unmet.
 example: |
   - enforcing: {}
 vars:

@@ -10,7 +10,7 @@ vars:
   setype: {type: string, pattern: '^[A-Za-z][\w.-]*$', description: "the type, such as httpd_sys_content_t"}
   kind: {enum: [any, file, directory, link, socket, pipe, block, character], default: any, description: the kind of entry for which the rule holds}
   relabel: {type: bool, default: true, compare: false, description: "look at each file that matches, in each run, and repair its label"}
-  force: {type: bool, default: false, compare: false, description: accept a rule that matches files which a boot or a login needs}
+  force: {type: bool, default: false, compare: false, description: "accept a rule that matches files which a boot or a login needs, such as /etc"}
 check:
   - {that: 'var.target matches "^/[!-~]*$"', message: 'target, or else the name, starts with a slash, as in /srv/www(/.*)?. Write \s for a blank, and .+ for a letter outside of ASCII'}
   - {that: 'var.target == "/" || !(var.target matches "//|/$|/[(]/|/[*]$")', message: "no path would match: a directory with all that is below it is written /srv/www(/.*)?"}

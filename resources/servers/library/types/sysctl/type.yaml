@@ -8,7 +8,7 @@ vars:
     default: '/etc/sysctl.d/99-settle-${replace(replace(var.name, "/", "."), "*", "_")}.conf'
     pattern: '^/'
     description: the file with its line; by default one of its own in /etc/sysctl.d. For a setting that ufw resets, name /etc/ufw/sysctl.conf
-  optional: {type: bool, default: false, compare: false, description: "accept that the running kernel has no such setting, as before its module is loaded"}
+  optional: {type: bool, default: false, compare: false, description: "accept that the running kernel has no such setting, as before its module is loaded. The setting is then saved for the next boot"}
 check:
   - {that: 'var.name matches "^[a-z][a-z0-9_]*([./][A-Za-z0-9_@*-]+)+$"', message: "the name is that of the setting, such as net.ipv4.ip_forward"}
   - {that: 'var.ensure == "absent" || var.value != nil', message: "value is missing"}

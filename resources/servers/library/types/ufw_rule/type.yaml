@@ -3,6 +3,9 @@ description: |
 
   The order in the manifest does not count. Of two rules that can match one packet, the rule that lies wholly inside the other comes first.
   Otherwise the stricter comes first: deny, reject, limit, allow. Between limit and allow, the rule for fewer clients comes first.
+
+  If a run has no ssh connection and the journal has no login of an admin, settle refuses to close ssh to any address that can connect. It
+  still allows blocking one foreign network of at most /16 (IPv6: /32). To move sshd to another port in such a run, set force on ufw.
 example: |
   - ssh: {port: OpenSSH, action: limit}
   - web: {port: [http, https], protocol: tcp}

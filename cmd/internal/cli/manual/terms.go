@@ -1,0 +1,109 @@
+package manual
+
+import (
+	"slices"
+	"strings"
+)
+
+// term is a search word. It matches the forms of the word and of its synonyms.
+type term struct {
+	stem     string
+	synonyms []string // stems
+}
+
+// stopWords are the words of a question that say nothing about its subject.
+var stopWords = strings.Fields("a an and are as at be by can do does for from how i in is it me my of on or settle that the to what where which why with")
+
+// synonyms lists words that users of other tools type for the same subject. A word also matches the others of its row.
+var synonyms = []string{
+	"undo rollback revert", "remove delete uninstall", "hide redact mask", "refresh handler notify", "argument parameter",
+	"environment env", "directory folder", "parallel concurrent", "loop for_each", "condition when", "host server machine",
+	"schedule cron timer", "retry tries", "plan preview", "symlink link", "permission mode", "cleanup teardown",
+	"dependency require", "configuration config", "certificate tls https", "postgres postgresql", "jump bastion",
+	"password secret", "failure error", "user account", "held hold", "variable var",
+}
+
+// endings are the suffixes that make another form of the same word.
+var endings = []string{"ations", "ation", "ures", "ure", "ments", "ment", "ions", "ion", "ies", "ied", "ing", "als", "al", "ed", "es", "s", "e", "y"}
+
+// parseTerms returns the terms of a query. It drops the stop words, unless the query has no other word.
+func parseTerms(query string) (terms []term) {
+	words := strings.FieldsFunc(strings.ToLower(query), func(r rune) bool { return strings.ContainsRune(" \t\n,?\"`", r) })
+	if subjects := slices.DeleteFunc(slices.Clone(words), func(word string) bool { return slices.Contains(stopWords, word) }); len(subjects) > 0 {
+		words = subjects
+	}
+	for _, word := range words {
+		t := term{stem: stemOf(word)}
+		if !slices.ContainsFunc(terms, func(other term) bool { return other.stem == t.stem }) {
+			t.synonyms = listSynonyms(t.stem)
+			terms = append(terms, t)
+		}
+	}
+	return terms
+}
+
+func listSynonyms(stem string) []string {
+	for _, row := range synonyms {
+		stems := strings.Fields(row)
+		for i := range stems {
+			stems[i] = stemOf(stems[i])
+		}
+		if i := slices.Index(stems, stem); i >= 0 {
+			return slices.Delete(stems, i, i+1)
+		}
+	}
+	return nil
+}
+
+// stemOf removes an ending from a word: "tasks" gives "task", and "running" gives "run".
+func stemOf(word string) string {
+	const shortest = 3
+	for _, ending := range endings {
+		stem, found := strings.CutSuffix(word, ending)
+		if n := len(stem); found && n >= shortest && !strings.HasSuffix(word, "ss") {
+			if n > shortest && stem[n-1] == stem[n-2] && strings.ContainsRune("gnpt", rune(stem[n-1])) {
+				return stem[:n-1]
+			}
+			return stem
+		}
+	}
+	return word
+}
+
+// count returns how often a lower-case text has the term. A synonym counts half.
+func (t *term) count(text string) float64 {
+	n := countForms(text, t.stem)
+	for _, synonym := range t.synonyms {
+		n += countForms(text, synonym) / 2
+	}
+	return n
+}
+
+// countForms counts the words of text that are a stem with an ending. Another word that begins with the stem counts a
+// tenth, so that the beginning of a word finds it too.
+func countForms(text, stem string) (n float64) {
+	for from := 0; ; {
+		i := strings.Index(text[from:], stem)
+		if i < 0 {
+			return n
+		}
+		start, end := from+i, from+i+len(stem)
+		for from = end; from < len(text) && isLetter(text[from]); {
+			from++
+		}
+		switch {
+		case start > 0 && isLetter(text[start-1]) && isLetter(stem[0]): // inside a word
+		case isEnding(text[end:from], stem[len(stem)-1:]):
+			n++
+		default:
+			n += 0.1
+		}
+	}
+}
+
+// isEnding reports whether rest is empty or an ending, before which the stem's last letter may be doubled.
+func isEnding(rest, last string) bool {
+	return rest == "" || slices.Contains(endings, rest) || slices.Contains(endings, strings.TrimPrefix(rest, last))
+}
+
+func isLetter(c byte) bool { return 'a' <= c && c <= 'z' }
