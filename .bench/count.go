@@ -17,7 +17,7 @@ type counts struct{ programs, opens, syncs int }
 
 // countedMore maps cases that may exceed the last release's counts to the reason. Empty it after a release.
 var countedMore = map[string]string{
-	"sources-fresh": "two calls of git find the filtered files, so that the index can identify the others",
+	"sources-fresh": "two calls of git find the files that git converts on checkout, so that the index can identify the others",
 	"steps-fact":    runsInBash,
 	"steps-file":    runsInBash,
 	"steps-line":    runsInBash,
