@@ -70,6 +70,7 @@ func TestDocsAreLinked(t *testing.T) {
 		t.Errorf("the README has %d lines", n)
 	}
 	anchors := map[string][]string{}
+	pages[".bench/RESULTS.md"] = readPage(t, "../../../.bench/RESULTS.md")
 	for name, text := range pages {
 		for _, h := range docHeading.FindAllStringSubmatch(docFence.ReplaceAllString(text, ""), -1) {
 			slug := notInSlug.ReplaceAllString(strings.ToLower(h[1]), "")
@@ -114,7 +115,7 @@ func TestDocsNameWhatIsThere(t *testing.T) {
 	command := regexp.MustCompile(`^settle ([a-z]+)`)
 	n := 0
 	for name, text := range docPages(t) {
-		if slices.Contains(forMaintainers, name) {
+		if slices.Contains(forMaintainers, name) || strings.Contains(name, "/types/") { // those name the flags of other programs
 			continue
 		}
 		for _, code := range docCode.FindAllStringSubmatch(docFence.ReplaceAllString(text, ""), -1) {

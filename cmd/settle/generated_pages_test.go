@@ -6,7 +6,6 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -60,52 +59,13 @@ func nameTypePage(name string) string {
 	return "types/" + name + ".md"
 }
 
-// listGuards returns `onlyif` and `unless` as most types have them. The page of the manifest has them once.
+// listGuards returns the usual texts of `onlyif` and `unless`. manifest.md lists these guards with the common properties.
 func listGuards(types []model.Type) []model.Property {
 	file := types[slices.IndexFunc(types, func(t model.Type) bool { return t.Name == "file" })]
 	return []model.Property{*schema.Find(file.Properties, "onlyif"), *schema.Find(file.Properties, "unless")}
 }
 
-// markdown collects a page.
-type markdown struct{ strings.Builder }
-
-// add appends a block that is Markdown already.
-func (m *markdown) add(format string, args ...any) { fmt.Fprintf(m, format+"\n\n", args...) }
-
-// addText appends plain paragraphs. An indented paragraph becomes a code block.
-func (m *markdown) addText(text string) {
-	for paragraph := range strings.SplitSeq(strings.Trim(text, "\n"), "\n\n") {
-		switch {
-		case strings.HasPrefix(paragraph, "  "):
-			margin := paragraph[:len(paragraph)-len(strings.TrimLeft(paragraph, " "))]
-			m.add("<!-- not run: it is an example from the help -->\n```\n%s\n```", strings.ReplaceAll("\n"+paragraph, "\n"+margin, "\n")[1:])
-		case paragraph != "":
-			m.add("%s", markCode(paragraph))
-		}
-	}
-}
-
-var (
-	// codeWord matches a word that is code, or that Markdown would change, without the punctuation around it.
-	codeWord      = regexp.MustCompile("`[^`]*`" + `|\$\{[^}]*\}\S*[^\s.,;:)]|\$\{[^}]*\}|[^\s(]*(?:[_*$<\\[{~|#=]|--[a-z])(?:\S*[^\s.,;:)])?`)
-	quotedCommand = regexp.MustCompile(`"((?:sudo )?settle[ -][^"]*)"`)
-	spaces        = regexp.MustCompile(`\s+`)
-)
-
-// markCode turns plain text into one line of Markdown.
-func markCode(text string) string {
-	text = quotedCommand.ReplaceAllString(spaces.ReplaceAllString(text, " "), "`$1`")
-	marked := codeWord.ReplaceAllStringFunc(text, func(word string) string { return "`" + strings.Trim(word, "`") + "`" })
-	return strings.ReplaceAll(strings.ReplaceAll(marked, "` `", " "), "``", "")
-}
-
-// toSentence gives a meaning a capital and a full stop.
-func toSentence(meaning string) string {
-	marked := markCode(strings.TrimSuffix(meaning, "."))
-	return strings.ToUpper(marked[:1]) + marked[1:] + "."
-}
-
-// addProperty appends what settle explain says of a property.
+// addProperty appends the text that `settle explain` prints for a property.
 func (m *markdown) addProperty(heading string, p *model.Property) {
 	m.add("%s", heading)
 	m.add("%s", toSentence(p.Meaning))
@@ -121,7 +81,7 @@ func (m *markdown) addProperty(heading string, p *model.Property) {
 	if p.Default != "" {
 		facts = append(facts, "- Default: "+markCode(p.Default))
 	}
-	if p.Example != "" && !strings.Contains(p.Example, "\n") {
+	if p.Example != "" && p.Example != "…" && !strings.Contains(p.Example, "\n") {
 		facts = append(facts, "- Example: `"+p.Name+": "+p.Example+"`")
 	}
 	m.add("%s", strings.Join(facts, "\n"))
@@ -142,8 +102,7 @@ func generateType(t *model.Type, guards []model.Property, install string) string
 	}
 	m.add("```yaml\n%s\n```", strings.ReplaceAll("\n"+schema.FormatExample(t), "\n  ", "\n")[1:])
 	for _, p := range t.Properties {
-		isGuard := slices.ContainsFunc(guards, func(guard model.Property) bool { return guard.Meaning == p.Meaning })
-		if !isGuard && !strings.Contains(p.Meaning, "the instance only if") {
+		if !slices.ContainsFunc(guards, func(guard model.Property) bool { return guard.Meaning == p.Meaning }) {
 			m.addProperty("## "+p.Name, &p)
 		}
 	}

@@ -34,12 +34,12 @@ const (
 )
 
 const (
-	indexHead   = "settle help TOPIC shows a page of the manual, and --search WORDS finds a section.\n"
+	indexHead   = "settle help TOPIC shows a page of the manual, and --search WORDS a section.\n"
 	overviewEnd = "\nsettle help --all lists each page with its subject. settle -h lists commands.\n"
 )
 
 type helpCommand struct {
-	Search string   `xor:"list" placeholder:"WORDS" help:"List the ten sections of the manual that match these words best."`
+	Search string   `xor:"list" placeholder:"WORD" help:"List the ten sections of the manual that match these words best."`
 	All    bool     `xor:"list" help:"List each page with its subject."`
 	Topic  []string `arg:"" optional:"" help:"A command, a page, a type, a role, or PAGE#SECTION. Other words are searched. For a page that is named like a command, add -guide, as in capture-guide. Default: list the pages."`
 }
@@ -105,8 +105,8 @@ func (a *app) runPager(text string) bool {
 	return manual.RunPager(ctx, text)
 }
 
-// openManual returns the embedded manual. The search prefers the first book, and lists the fleet and the upgrade steps of
-// earlier releases last.
+// openManual returns the embedded manual. The search prefers the pages on commands to those on servers, and lists the fleet
+// and the upgrade steps of earlier releases last.
 func (a *app) openManual() *manual.Manual {
 	folder := func(name string, weight float64) manual.Folder {
 		pages, _ := fs.Sub(pageFiles, name) // cannot fail for a valid name

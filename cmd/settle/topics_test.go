@@ -152,7 +152,7 @@ func TestSearchAnswersQuestions(t *testing.T) {
 	for words, want := range map[string]string{
 		"task arguments": "tasks#arguments", "parallel tasks": "deciding#run-tasks-in-parallel", "task exit code": "reference#exit-codes",
 		"force rerun": "deciding#force-a-command-to-run", "inputs runs again": "builds#why-did-my-build-run-again", "pipefail": "deciding#pipes",
-		"refresh guards": "deciding#refreshes", "after a failure": "deciding#what-still-runs-after-a-failure", "action inputs": "action#inputs",
+		"refresh guards": "deciding#refreshes", "after a failure": "deciding#what-still-runs-after-a-failure", "action inputs": "action",
 		"output variable": "values#use-one-steps-output-in-the-next", "held": "undo-guide#end-a-hold", "app properties": "app",
 		"remove user": "logins#remove-a-user-who-has-left", "one host": "ssh#apply-to-one-host-only", "removal waits": "removing#why-a-removal-waits",
 		"how do I run a command as another user": "commands#run-as-another-user", "troublesh": "troubleshooting",

@@ -19,7 +19,7 @@ import (
 // Manual holds the manual's pages and the display settings.
 type Manual struct {
 	Folders  []Folder // the first contains both index pages; other page names must be unique across folders
-	Commands []string
+	Commands []string // of settle; a page with the name of a command gets guideSuffix
 	Columns  int
 	Color    bool
 }
@@ -33,7 +33,7 @@ type Folder struct {
 // Topic is a page that the index lists.
 type Topic struct{ Name, Group, Summary string }
 
-// The manual has two books, and an index page lists the pages of each. These are the topics of the index pages.
+// One index page lists the pages on commands, and another lists the pages on servers. These are the topics of the index pages.
 const (
 	index       = "index"
 	serverIndex = "servers"
@@ -81,11 +81,11 @@ func (m *Manual) findTopic(file string) string {
 	case name == "README":
 		return index
 	}
-	return m.nameTopic(name)
+	return m.topicOfPage(name)
 }
 
-// nameTopic returns the topic of a page.
-func (m *Manual) nameTopic(page string) string {
+// topicOfPage returns the topic of a page.
+func (m *Manual) topicOfPage(page string) string {
 	if slices.Contains(m.Commands, page) {
 		return page + guideSuffix
 	}
@@ -127,7 +127,9 @@ func (m *Manual) listIndexed(page string) (topics []Topic) {
 func (m *Manual) Show(topic string) (string, error) {
 	lower := strings.Replace(strings.ToLower(topic), ".md", "", 1)
 	name, anchor, _ := strings.Cut(cmp.Or(aliases[lower], lower), "#")
-	name = cmp.Or(aliases[name], strings.TrimSuffix(name, "-"+reference))
+	if m.read(name) == "" {
+		name = cmp.Or(aliases[name], strings.TrimSuffix(name, "-"+reference))
+	}
 	blocks := parse(m.read(name))
 	switch {
 	case len(blocks) == 0:
@@ -135,7 +137,7 @@ func (m *Manual) Show(topic string) (string, error) {
 	case anchor != "":
 		blocks = selectSection(blocks, anchor)
 		if len(blocks) == 0 {
-			return "", fmt.Errorf("the page has no section %q; settle help %s shows all of it", anchor, m.nameTopic(name))
+			return "", fmt.Errorf("the page has no section %q; settle help %s shows all of it", anchor, m.topicOfPage(name))
 		}
 	}
 	if len(blocks) == 0 {

@@ -9,18 +9,20 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/report/columns"
 )
 
-// mostHits is how many sections a search lists. They fit a screen.
-const mostHits = 10
+// maxHits is how many sections a search lists. They fit a screen.
+const maxHits = 10
 
-// The ranking is BM25, with extra weight for a term in the heading or the title.
+// The ranking is BM25, with extra weight for a term in the heading or the context.
 const (
 	saturation    = 1.2  // BM25's k1: how soon further matches in a text stop adding to the score
 	lengthPenalty = 0.6  // BM25's b
 	usualLength   = 1000 // of a section, in bytes
 	usualHeading  = 25   // in bytes; a term counts less in a longer heading
 	headingWeight = 1.3
-	titleWeight   = 0.6
+	contextWeight = 0.6
 	lineWeight    = 0.5 // for the terms that stand together in one line
+	codeWeight    = 0.9 // of a line of code beside a line of prose, when the excerpt is chosen
+	fullPresence  = 0.2 // the strength from which a term counts as present; a part of a word stays below it
 )
 
 // hit is a section with at least one term.
@@ -37,8 +39,9 @@ func (m *Manual) Search(query string) string {
 	terms := parseTerms(query)
 	var found strings.Builder
 	for _, h := range rank(m.listSections(), terms) {
-		excerpt := strings.ReplaceAll(columns.Shorten(cutExcerpt(h.line, terms), m.Columns-6), "…", "...")
-		found.WriteString(m.embolden(h.name()) + "\n    " + excerpt + "\n")
+		const indent = "    "
+		excerpt := columns.Shorten(cutExcerpt(h.line, terms), m.Columns-len(indent+".."))
+		found.WriteString(m.embolden(h.name()) + "\n" + indent + strings.ReplaceAll(excerpt, "…", "...") + "\n")
 	}
 	return found.String()
 }
@@ -51,80 +54,85 @@ func rank(sections []section, terms []term) []hit {
 			hits = append(hits, h)
 		}
 	}
-	rarities := measureRarities(hits, len(terms), len(sections))
+	idf := measureIDF(hits, len(terms), len(sections))
 	for i := range hits {
-		hits[i].addScore(hits[i].strengths, rarities)
+		hits[i].addScore(hits[i].strengths, idf)
 	}
-	hits = keepBest(hits, 3*mostHits) // reading each line of all hits would take too long
+	hits = keepBest(hits, 3*maxHits) // reading each line of all hits would take too long
 	for i := range hits {
-		hits[i].addBestLine(terms, rarities)
+		hits[i].addBestLine(terms, idf)
 	}
-	return keepBest(hits, mostHits)
+	return keepBest(hits, maxHits)
 }
 
 // match measures how strongly a section has each term.
 func match(s *section, terms []term) hit {
 	h := hit{section: s, strengths: make([]float64, len(terms))}
-	text, title := strings.ToLower(s.text), strings.ToLower(s.title)
-	heading := cmp.Or(strings.ToLower(s.heading), title)
+	text, context := strings.ToLower(s.text), strings.ToLower(s.context)
+	heading := cmp.Or(strings.ToLower(s.heading), context)
 	norm := saturation * (1 - lengthPenalty + lengthPenalty*float64(len(text))/usualLength)
 	inHeading := headingWeight * min(1, math.Sqrt(usualHeading/float64(len(heading))))
 	for i := range terms {
 		n := terms[i].count(text)
-		h.strengths[i] = n/(n+norm) + inHeading*min(terms[i].count(heading), 1) + titleWeight*min(terms[i].count(title), 1)
+		h.strengths[i] = n/(n+norm) + inHeading*min(terms[i].count(heading), 1) + contextWeight*min(terms[i].count(context), 1)
 	}
 	return h
 }
 
-// measureRarities returns the inverse document frequency of each term, as its share of the sum for all terms.
-func measureRarities(hits []hit, terms, sections int) []float64 {
-	rarities, sum := make([]float64, terms), 0.0
-	for i := range rarities {
-		n := 0.5
+// measureIDF returns the inverse document frequency of each term, as its share of the sum for all terms.
+func measureIDF(hits []hit, terms, sections int) []float64 {
+	idf, sum := make([]float64, terms), 0.0
+	for i := range idf {
+		n := 0.5 // so that a term without a hit does not divide by zero
 		for _, h := range hits {
-			n += math.Ceil(min(h.strengths[i], 1))
+			if h.strengths[i] > 0 {
+				n++
+			}
 		}
-		rarities[i] = math.Log1p(float64(sections) / n)
-		sum += rarities[i]
+		idf[i] = math.Log1p(float64(sections) / n)
+		sum += idf[i]
 	}
-	for i := range rarities {
-		rarities[i] /= sum
+	for i := range idf {
+		idf[i] /= sum
 	}
-	return rarities
+	return idf
 }
 
 // addScore adds the weighted strengths. It scales their sum by the share of the terms that are present, so that a section
 // with all terms beats a section that has one term in its heading.
-func (h *hit) addScore(strengths, rarities []float64) {
+func (h *hit) addScore(strengths, idf []float64) {
 	sum, present := 0.0, 0.0
 	for i, strength := range strengths {
-		sum += rarities[i] * strength
-		present += rarities[i] * min(5*strength, 1)
+		sum += idf[i] * strength
+		present += idf[i] * min(strength/fullPresence, 1)
 	}
 	h.score += h.weight * sum * present
 }
 
-// addBestLine finds the line with the most terms, and adds it to the score. Prose wins over code.
-func (h *hit) addBestLine(terms []term, rarities []float64) {
+// addBestLine sets h.line to the line with the most terms, and adds the score of that line.
+func (h *hit) addBestLine(terms []term, idf []float64) {
 	best, most, isCode := make([]float64, len(terms)), -1.0, false
 	for line := range strings.Lines(h.text) {
 		isFence := strings.HasPrefix(line, "```")
-		if isCode = isCode != isFence; isFence || strings.TrimSpace(line) == "" {
+		if isFence {
+			isCode = !isCode
+		}
+		if isFence || strings.TrimSpace(line) == "" {
 			continue
 		}
 		lower, strengths, sum := strings.ToLower(line), make([]float64, len(terms)), 0.0
 		for i := range terms {
 			strengths[i] = lineWeight * min(terms[i].count(lower), 1)
-			sum += rarities[i] * strengths[i]
+			sum += idf[i] * strengths[i]
 		}
 		if isCode {
-			sum *= 0.9
+			sum *= codeWeight
 		}
 		if sum > most {
 			best, most, h.line = strengths, sum, line
 		}
 	}
-	h.addScore(best, rarities)
+	h.addScore(best, idf)
 }
 
 func keepBest(hits []hit, n int) []hit {

@@ -16,7 +16,7 @@ const (
 type section struct {
 	topic   string
 	heading string // "" for the beginning of a page
-	title   string // the topic and the title of the page, and the heading above a subsection
+	context string // the topic and the title of the page, and the heading above a subsection
 	text    string // Markdown without comments and link targets
 	weight  float64
 }
@@ -36,7 +36,7 @@ func (m *Manual) listSections() (all []section) {
 		for _, file := range files {
 			text, err := fs.ReadFile(folder, file)
 			if err == nil && file != indexFiles[index] {
-				all = append(all, splitPage(m.nameTopic(strings.TrimSuffix(file, ".md")), string(text), folder.Weight)...)
+				all = append(all, splitPage(m.topicOfPage(strings.TrimSuffix(file, ".md")), string(text), folder.Weight)...)
 			}
 		}
 	}
@@ -48,20 +48,23 @@ func splitPage(topic, page string, weight float64) (sections []section) {
 	if strings.Contains(page, generatedMark) {
 		weight *= generatedWeight
 	}
-	page = cutBetween(cutBetween(page, "<!--", "-->", ""), "](", ")", "]()")
+	page = emptyBetween(emptyBetween(page, "\n<!--", "-->"), "](", ")")
+	page = strings.ReplaceAll(page, "\n<!---->", "")
 	first, page, _ := strings.Cut(page, "\n")
 	title := topic + " " + strings.TrimPrefix(first, "# ")
-	current, parent := section{topic: topic, title: title, weight: weight}, ""
+	current, parent := section{topic: topic, context: title, weight: weight}, ""
 	start, end, isCode := 0, 0, false
 	for line := range strings.Lines(page) {
-		isCode = isCode != strings.HasPrefix(line, "```")
+		if strings.HasPrefix(line, "```") {
+			isCode = !isCode
+		}
 		if !isCode && strings.HasPrefix(line, "##") {
 			current.text, start = page[start:end], end+len(line)
 			sections = append(sections, current)
 			marks, heading, _ := strings.Cut(strings.TrimSpace(line), " ")
-			current.heading, current.title = heading, title+" "+parent
+			current.heading, current.context = heading, title+" "+parent
 			if marks == "##" {
-				current.title, parent = title, heading
+				current.context, parent = title, heading
 			}
 		}
 		end += len(line)
@@ -70,17 +73,19 @@ func splitPage(topic, page string, weight float64) (sections []section) {
 	return append(sections, current)
 }
 
-// cutBetween replaces each part of text that runs from open to end.
-func cutBetween(text, open, end, replacement string) string {
-	var rest strings.Builder
-	rest.Grow(len(text))
+// emptyBetween removes the text between each open and the next end, and keeps these delimiters.
+func emptyBetween(text, open, end string) string {
+	var kept strings.Builder
+	kept.Grow(len(text))
 	for {
-		before, after, found := strings.Cut(text, open)
-		rest.WriteString(before)
-		if !found {
-			return rest.String()
+		before, inside, isOpen := strings.Cut(text, open)
+		_, after, isClosed := strings.Cut(inside, end)
+		if !isOpen || !isClosed {
+			kept.WriteString(text)
+			return kept.String()
 		}
-		rest.WriteString(replacement)
-		_, text, _ = strings.Cut(after, end)
+		kept.WriteString(before)
+		kept.WriteString(open + end)
+		text = after
 	}
 }

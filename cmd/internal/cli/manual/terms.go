@@ -18,17 +18,25 @@ var stopWords = strings.Fields("a an and are as at be by can do does for from ho
 var synonyms = []string{
 	"undo rollback revert", "remove delete uninstall", "hide redact mask", "refresh handler notify", "argument parameter",
 	"environment env", "directory folder", "parallel concurrent", "loop for_each", "condition when", "host server machine",
-	"schedule cron timer", "retry tries", "plan preview", "symlink link", "permission mode", "cleanup teardown",
+	"schedule cron timer", "plan preview", "symlink link", "permission mode", "cleanup teardown",
 	"dependency require", "configuration config", "certificate tls https", "postgres postgresql", "jump bastion",
-	"password secret", "failure error", "user account", "held hold", "variable var",
+	"password secret", "failure error", "user account", "held hold", "variable var", "split include", "rotate rekey",
+	"confirm prompt", "decrypt encrypt", "create add", "skip exclude", "log output", "rename move", "migrate convert import",
+	"firewall ufw", "update upgrade", "download fetch", "unpack extract", "cancel interrupt", "shell bash", "sudo become",
+	"verbose debug", "pattern glob wildcard", "rebuild rerun", "cwd chdir", "gather fact", "batch serial", "notification alert",
 }
 
-// endings are the suffixes that make another form of the same word.
-var endings = []string{"ations", "ation", "ures", "ure", "ments", "ment", "ions", "ion", "ies", "ied", "ing", "als", "al", "ed", "es", "s", "e", "y"}
+// suffixes make another form of the same word.
+var suffixes = []string{"ations", "ation", "ures", "ure", "ments", "ment", "ions", "ion", "ies", "ied", "ing", "als", "al", "ed", "es", "s", "e", "y"}
 
 // parseTerms returns the terms of a query. It drops the stop words, unless the query has no other word.
 func parseTerms(query string) (terms []term) {
-	words := strings.FieldsFunc(strings.ToLower(query), func(r rune) bool { return strings.ContainsRune(" \t\n,?\"`", r) })
+	var words []string
+	for word := range strings.FieldsSeq(strings.ToLower(query)) {
+		if word = strings.TrimRight(strings.TrimLeft(word, "(\"'`"), ".,;:!?)\"'`"); word != "" { // .env keeps its dot
+			words = append(words, word)
+		}
+	}
 	if subjects := slices.DeleteFunc(slices.Clone(words), func(word string) bool { return slices.Contains(stopWords, word) }); len(subjects) > 0 {
 		words = subjects
 	}
@@ -55,12 +63,12 @@ func listSynonyms(stem string) []string {
 	return nil
 }
 
-// stemOf removes an ending from a word: "tasks" gives "task", and "running" gives "run".
+// stemOf removes a suffix from a word: "tasks" gives "task", and "running" gives "run".
 func stemOf(word string) string {
 	const shortest = 3
-	for _, ending := range endings {
-		stem, found := strings.CutSuffix(word, ending)
-		if n := len(stem); found && n >= shortest && !strings.HasSuffix(word, "ss") {
+	for _, suffix := range suffixes {
+		stem, found := strings.CutSuffix(word, suffix)
+		if n := len(stem); found && n >= shortest && isStem(stem, word) {
 			if n > shortest && stem[n-1] == stem[n-2] && strings.ContainsRune("gnpt", rune(stem[n-1])) {
 				return stem[:n-1]
 			}
@@ -68,6 +76,11 @@ func stemOf(word string) string {
 		}
 	}
 	return word
+}
+
+// isStem reports whether stem may stand for word. "access" is no plural, and "note" must not match "not".
+func isStem(stem, word string) bool {
+	return !strings.HasSuffix(word, "ss") && !slices.Contains([]string{"not", "tri", "the"}, stem)
 }
 
 // count returns how often a lower-case text has the term. A synonym counts half.
@@ -79,7 +92,7 @@ func (t *term) count(text string) float64 {
 	return n
 }
 
-// countForms counts the words of text that are a stem with an ending. Another word that begins with the stem counts a
+// countForms counts the words of text that are the stem, with or without a suffix. Another word that begins with the stem counts a
 // tenth, so that the beginning of a word finds it too.
 func countForms(text, stem string) (n float64) {
 	for from := 0; ; {
@@ -93,7 +106,7 @@ func countForms(text, stem string) (n float64) {
 		}
 		switch {
 		case start > 0 && isLetter(text[start-1]) && isLetter(stem[0]): // inside a word
-		case isEnding(text[end:from], stem[len(stem)-1:]):
+		case isSuffix(text[end:from], stem[len(stem)-1:]):
 			n++
 		default:
 			n += 0.1
@@ -101,9 +114,9 @@ func countForms(text, stem string) (n float64) {
 	}
 }
 
-// isEnding reports whether rest is empty or an ending, before which the stem's last letter may be doubled.
-func isEnding(rest, last string) bool {
-	return rest == "" || slices.Contains(endings, rest) || slices.Contains(endings, strings.TrimPrefix(rest, last))
+// isSuffix reports whether rest is empty or a suffix, before which the stem's last letter may be doubled.
+func isSuffix(rest, last string) bool {
+	return rest == "" || slices.Contains(suffixes, rest) || slices.Contains(suffixes, strings.TrimPrefix(rest, last))
 }
 
 func isLetter(c byte) bool { return 'a' <= c && c <= 'z' }
