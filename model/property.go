@@ -95,14 +95,18 @@ A path under creates also needs the command's plain id in the loop's require, a 
 		Example: "[web1, web2]"},
 	{Name: "description", Kind: Text, Meaning: "shown by plan, list and reports", Example: "restart the web server"},
 	{Name: "tags", Kind: Lines, Meaning: "labels for --tags and --skip-tags",
-		More:    `settle apply --tags web runs the resources with that tag and everything they depend on. --skip-tags leaves out the resources with a tag; resources that depend on them treat them as done.`,
+		More:    `settle apply --tags web runs the resources with that tag and everything they depend on. A tag on an instance of a role applies to all its resources. --skip-tags leaves out the resources with a tag; resources that depend on them treat them as done.`,
 		Example: "[web, deploy]"},
 	{Name: "when", Kind: Condition, Meaning: "a condition over var, env and host that says which machines the resource is for",
 		More: `When it is false, settle does not check the resource. The resource is unchanged and its reason says why, resources that require it run, and its subscribers are not refreshed. Refreshes that are owed to it stay owed, but what changes while the condition is false owes it nothing, also when the condition is true later: to postpone a refresh, use --skip-tags. Conditions are evaluated before anything runs. For anything that may change during a run, use onlyif and unless.
 
 var.NAME is a variable, env.NAME an environment variable ("" when unset) and host.NAME a fact of the machine. With for_each there are also each.key, each.value and each.stem. Operators: == != < <= > >=, in, contains, startsWith, endsWith and matches (a regular expression), joined by and, or and not. version("1.10") > version("1.9") compares versions, and < between two texts is an error. A ? B : C chooses a value, and A ?? B is B when A is missing. An unknown name is an error.
 
-Functions, here and in ${…}: len, string, int, float and version; for numbers abs, ceil, floor, round, min and max; for strings lower, upper, replace, split, trim, trimPrefix, trimSuffix, hasPrefix, hasSuffix, regexReplace, regexFind and regexEscape; for paths dirname and basename; for encodings toJSON, fromJSON, toBase64, fromBase64, urlencode and sha256; for lists join, concat, flatten, sort, uniq, first, last, all, any, none, one, count, filter, find and map; for maps get, keys and values.`,
+Functions, here and in ${…}: len, string, int, float and version; for numbers abs, ceil, floor, round, min and max; for strings lower, upper, replace, split, trim, trimPrefix, trimSuffix, hasPrefix, hasSuffix, regexReplace, regexFind and regexEscape; for paths dirname and basename; for encodings toJSON, fromJSON, toBase64, fromBase64, urlencode and sha256; for lists join, concat, flatten, sort, uniq, first, last, all, any, none, one, count, filter, find and map; for maps get, keys and values.
+
+version ignores a leading v, and understands epochs, as in 1:2.0. A pre-release such as 1.0~x or 1.0a1 sorts before 1.0, as do the suffixes alpha, beta, rc, pre, preview, dev and snapshot. Any other suffix is newer: 9.2p1 sorts after 9.2.
+
+A variable whose value is an unquoted yes, no, on, off, True or FALSE is a boolean here. Comparing it with the quoted word, as in var.x == "no", also works. 0.5, 0644, 1.10, a date and a time are strings. A variable with type: string, and a computed string, always remain strings. type: bool accepts those words.`,
 		Example: `host.family == "debian" and var.env != "test"`},
 	{Name: "control", Kind: Control, Meaning: "the CCM equivalent of the property when, with conditions under the keys if and unless",
 		More:    `if and unless are conditions like that of when. The resource is for the machine when the condition of if is true and that of unless is false.`,
@@ -113,12 +117,12 @@ Functions, here and in ${…}: len, string, int, float and version; for numbers 
 Without require, resources run in the order of the file, and a failure stops only the later commands. The key fail_fast changes that.`,
 		Example: "exec#unpack"},
 	{Name: "subscribe", Kind: Refs, Meaning: "like require, and refresh this resource when one of them changes",
-		More: `A refresh runs the command even when creates or a guard would have kept it from running. With on_refresh: check they decide. The command runs once, however many publishers change.
+		More: `A refresh runs the command even when creates or a guard would have kept it from running. With on_refresh: check they decide, and so do the guards of a refreshonly command. The command runs once, however many publishers change.
 
 A refresh is owed, and recorded in the journal, from the moment when the publisher begins. It therefore survives a failed run, Ctrl-C and a crash. The next run delivers it even when the publisher is unchanged then. settle owed lists owed refreshes.`,
 		Example: "[exec#unpack, exec#configure]"},
 	{Name: "before", Kind: Refs, Meaning: "run before these resources: the reverse of require",
-		More:    `Use it when the other resource should not refer to this one.`,
+		More:    `Use it when the other resource should not refer to this one. The dependencies of the other resource can still run first. So to clean before a whole build, write steps: [clean, build].`,
 		Example: "exec#start"},
 	{Name: "notify", Kind: Refs, Meaning: "refresh these resources after a change: the reverse of subscribe",
 		More:    `Use it when the other resource should not refer to this one. See subscribe for the effect of a refresh.`,

@@ -18,7 +18,7 @@ import (
 type generalFlags struct {
 	Color   string `enum:"auto,always,never" default:"auto" placeholder:"WHEN" help:"Colour: auto (on a terminal, unless NO_COLOR or TERM=dumb), always or never."`
 	Verbose bool   `short:"v" help:"List every resource with details. Report progress while running. After more than a second, also list the five slowest resources."`
-	Quiet   bool   `short:"q" help:"Print only failures and alerts, such as a firewall rule that pruning has to keep. A failed check, an undo, a held change and a refresh that a guard blocks count as failures."`
+	Quiet   bool   `short:"q" help:"Print only failures and urgent notes, such as a firewall rule that pruning has to keep. A failed check, an undo, a held change and a refresh that a guard blocks count as failures."`
 }
 
 // app is the environment of a command: its general flags and its streams. It does

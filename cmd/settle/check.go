@@ -38,6 +38,8 @@ func (*checkCommand) Help() string {
 
 Up to 32 tests run at once. The checks of a type without parallel_checks run one after the other, sorted by id. A command that cannot start fails its test. If its directory is gone, it starts in /.
 
+A failing check or alert is no separate fault if it covers a service that is down, an object whose health fails, or a resource that directly requires one of them. It stays separate if it begins to fail over ten minutes later, or if that service or object has also failed in the last apply. A failure or a skip in an apply explains no other fault, because the previous version may still run.
+
 Examples:
 
     settle check

@@ -55,7 +55,7 @@ type runFlags struct {
 	Undo  model.UndoMode `enum:",auto,manual,never" default:"" placeholder:"MODE" help:"auto (record the run, and undo it if it breaks a check, a service or the login), manual (only record) or never. Default: undo in the manifest, else auto."`
 	Again bool           `help:"Repeat changes that were undone. Also stop an old service again for a replacement that has failed."`
 	Older bool           `help:"Go on although this checkout lacks the commit that a host got last, and revert its changes. With --only or tags, the host still remembers the newer commit."`
-	Adopt bool           `help:"Take over the state of another manifest with the same name, including its owed refreshes, or give a host its present name. A plan shows what that would prune. With a saved plan, give it to both plan and apply."`
+	Adopt bool           `help:"Take over the state of another manifest with the same name, including its owed refreshes, or give a host its present name. A plan shows what that would prune. With a saved plan, give it to both plan and apply. It also takes the state of renamed_from, but brings back no name that this key has given up, and does not replace --older."`
 
 	Follow bool `help:"This checkout is a branch that the host pulls: wait (exit 75) until it has the commit that a person applied, and then follow it wherever it moves."`
 
@@ -126,7 +126,7 @@ func isEmptyList(tags []string) bool {
 type valueFlags struct {
 	Var       []assignment `sep:"none" placeholder:"NAME=VALUE" help:"A value for $${var.NAME}. Repeatable."`
 	VarFile   []string     `sep:"none" placeholder:"FILE" help:"A YAML, JSON or .env file with values of variables; - is standard input. Repeatable; later files win. --var wins over all files. In a .env file, a backslash in an unquoted value escapes nothing: write password='a$b'."`
-	Fact      []assignment `sep:"none" placeholder:"NAME=VALUE" help:"Replace the fact $${host.NAME}. Repeatable."`
+	Fact      []assignment `sep:"none" placeholder:"NAME=VALUE" help:"Replace the fact $${host.NAME}. NAME can be a path, as in interfaces.eth0.mtu=1500. Repeatable."`
 	FactsFile []string     `sep:"none" placeholder:"FILE" help:"A YAML or JSON file with facts; - is standard input. --fact wins over it. Repeatable."`
 	keyFlags
 	vaultFlags

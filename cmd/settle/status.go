@@ -37,6 +37,8 @@ A task whose checks pass replaces the result of the last apply if there was no s
 
 --quiet shows only the hosts that are faulty, have a nonzero exit code, or have a remark about a name, a timer, an outdated state or outdated facts.
 
+A host keeps its previous result if an apply finds it paused or busy, is refused, waits, or fails before it connects. But if a timer's apply exits 69 two hours or more after the last apply, the host is failed. A manifest with a syntax error leaves no record if its name contains an expression, because settle cannot find its state.
+
 Examples:
 
     settle status

@@ -14,7 +14,7 @@ import (
 // vaultFlags supply the ansible-vault passwords.
 type vaultFlags struct {
 	VaultPasswordFile []string `sep:"none" placeholder:"FILE" help:"A file with a password of ansible-vault, or a program that prints it. Default: ANSIBLE_VAULT_PASSWORD_FILE, and ansible.cfg. Repeatable."`
-	VaultID           []string `name:"vault-id" sep:"none" placeholder:"ID@FILE" help:"The same for a vault id; ID@prompt asks. Repeatable."`
+	VaultID           []string `name:"vault-id" sep:"none" placeholder:"ID@FILE" help:"The password file or program for one vault id; ID@prompt asks. Repeatable."`
 	AskVaultPass      bool     `help:"Ask once for the password of ansible-vault. Without a terminal, read it from standard input; with --ask-sudo, the password of sudo is the second line."`
 }
 

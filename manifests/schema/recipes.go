@@ -24,6 +24,8 @@ Each set of values is a task of its own, named like build os=darwin, without the
 For a task with generates, the state keeps the last 100 calls that the manifest does not name. A hold refuses only the values of its own call, ` +
 		`whatever the secrets among them are. Once another call has succeeded, settle status and settle check do not report that hold.
 
+Before each step, settle task reads changed templates, variable files and results of files() again. If the new text is invalid, the call stops. A file that a step has deleted keeps its text. The manifest, its includes, dotenv and --var-file are read once for the whole call.
+
 A task takes the defaults of its file, and is ordered after the resources of that file. It runs the tasks that a pattern under its require matches. ` +
 		`Its before runs nothing, and only sets the order if one name of the call selects both commands. ` +
 		`A dependency without guards or inputs runs a second time in a call only for a refresh, for a fact that has changed, ` +

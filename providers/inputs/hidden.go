@@ -165,6 +165,7 @@ func (m *Memory) listHiddenFiles(ctx context.Context, h *hiddenScan, visible []f
 }
 
 // read hashes the files. It omits a file that the user may not read, such as the credentials of a container.
+// It does not use git's index, so a fresh checkout reads each hidden file.
 func (h *hiddenScan) read(ctx context.Context, files, last []file) error {
 	r := reader{dir: h.query.Dir, now: time.Now(), key: h.query.Key, noun: h.query.noun()}
 	for i := range files {

@@ -24,6 +24,8 @@ A step fails if its inputs change after settle has decided not to open the pair:
 			`A step with unchanged: true runs although a shared guard has skipped the opener. A step without a guard opens the pair past a shared ` +
 			`unless or creates if its inputs have no recorded success or its creates is unfinished, unless it has ignore_failure or unchanged: true.
 
+A plan runs the guards of the steps, although it has not run the opener. A fact inside the pair opens it in every apply; if the fact does not need the opener, let it require this command.
+
 An owed cleanup survives a rename of either command. settle check reports it as run:cleanup, and settle undo does not run it. ` +
 			`It fails while a step of the killed run is still running. The guards of a role instance run only before an owed cleanup, and not again after it. ` +
 			`After a lost state, on_missing_state: refresh runs every closer.

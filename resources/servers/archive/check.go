@@ -64,7 +64,8 @@ func (v *view) action() model.Action {
 	return model.ActionChange
 }
 
-// Check compares files and checksums. It uses no network, and it reads a kept
+// Check compares files and checksums, but not the content of unpacked files, because an application might change them.
+// It uses no network, and it reads a kept
 // archive only when the file is not the one that the last run saw.
 func (a *archive) Check(ctx context.Context, ask model.Ask) (model.Decision, error) {
 	d := model.Decision{Basis: model.Basis{Read: []string{a.decidingProperty()}}}

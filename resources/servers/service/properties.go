@@ -37,7 +37,7 @@ Where no service manager runs, as in a container or while an image is built, onl
 	},
 	{
 		Name: "enable", Kind: model.Bool, Default: "unchanged", Meaning: "whether the service starts at boot",
-		More: `A static unit has no [Install] section, and a generated one comes from another file such as /etc/fstab. Neither can be enabled. That is a warning, but a static unit of your own that no timer, socket or path starts is unmet. With true, a unit that is only linked or enabled-runtime is enabled.
+		More: `A static unit has no [Install] section, and a generated one comes from another file such as /etc/fstab. Neither can be enabled. That is a warning, but a static unit of your own that no timer, socket or path starts is unmet. With true, settle also enables a unit that is only linked or enabled-runtime.
 
 When the [Install] section of an enabled unit changes, settle makes the links that it newly asks for, and removes those that it no longer asks for. Other links stay, such as those of systemctl add-wants.
 

@@ -7,7 +7,7 @@ func TestHelpOnATerminal(t *testing.T) {
 	x := startTerminal(t, 80, t.TempDir())
 	for _, step := range []struct{ typed, shown string }{
 		{`PAGER='sed "s/^/paged /;q"' settle help glossary`, "paged # Glossary"},
-		{`PAGER=missing settle help --search TrustedUserCAKeys`, "access#the-last-admin"},
+		{`PAGER=missing settle help --search TrustedUserCAKeys`, "access-guide#the-last-admin"},
 		{`echo '- fiel: []' | settle validate -`, "More: settle help troubleshooting#messages"},
 		{`clear; echo '{checks: {a: {command: "false", patience: 0}}, resources: []}' >m.yaml; settle apply m.yaml`, "More: settle help undo-guide#checks"},
 		{`clear; SETTLE_SSH=false settle apply m.yaml --ssh web1`, "More: settle help ssh"},

@@ -31,8 +31,8 @@ type Pace struct {
 // Rollout contains the flags for commands that change hosts. They override the keys under the manifest's `hosts`.
 type Rollout struct {
 	Pace
-	Before *string `placeholder:"COMMAND" help:"Run this here before the first change of each host, with its name in SETTLE_HOST. Default: before in the manifest."`
-	After  *string `placeholder:"COMMAND" help:"Run this here when such a host has ended well. Default: after in the manifest."`
+	Before *string `placeholder:"COMMAND" help:"Run this here before the first change of each host, with its name in SETTLE_HOST. An empty COMMAND runs nothing. Default: before in the manifest."`
+	After  *string `placeholder:"COMMAND" help:"Run this here when a host's run has succeeded, to end what --before has begun. An empty COMMAND runs nothing. Default: after in the manifest."`
 }
 
 // newHooks returns the `before` and `after` hooks. Flags override the manifest.

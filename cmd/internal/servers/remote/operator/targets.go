@@ -30,7 +30,7 @@ type Targets struct {
 	Limit     []string `placeholder:"HOST" help:"Select these hosts and groups. * matches any text, and !NAME leaves out."`
 	ListHosts bool     `help:"Print the selected hosts with their logins, and connect to none."`
 	Sudo      bool     `help:"Run as root on the hosts, with sudo -n."`
-	AskSudo   bool     `help:"Like --sudo, and ask once for the password."`
+	AskSudo   bool     `help:"Like --sudo, and ask once for the password. Without a terminal, read it from standard input. A host with sudo: false or ansible_become=false stays without sudo."`
 
 	isOfManifest bool // Hosts came from the manifest's `hosts` key
 	mayBeBroken  bool // see AllowBroken

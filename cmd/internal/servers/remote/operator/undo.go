@@ -63,6 +63,7 @@ func (c *Command) keepLastRollout(ctx context.Context, r *rollout.Run) *exit.Ref
 }
 
 // findLastRollout returns when the newest rollout began that a host can roll back. plans has a result of planUndo for each host.
+// A start time comes from the clock of the controller that started the rollout, not from the hosts.
 func findLastRollout(all []hosts.Host, plans []runinfo.HostRun) (time.Time, *exit.Refusal) {
 	if !slices.ContainsFunc(plans, func(o runinfo.HostRun) bool { return o.State.Dir != "" }) { // all hosts failed, so do not suggest --limit
 		return time.Time{}, exit.Refuse(max(plans[0].ExitCode, exit.Failed), "no host was changed: %s: %s", plans[0].Host, plans[0].Error)

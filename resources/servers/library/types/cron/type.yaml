@@ -6,6 +6,7 @@ description: |
 
   A job is identified by its name alone. Before you change user or file of a job with ansible: true, or drop ansible, apply the job once
   with ensure: absent. Otherwise the previous copy stays, without a note.
+
   The job is unmet if, at the end of the run, cron is not installed, or its systemd service is stopped or disabled.
 example: |
   - backup: {schedule: "30 2 * * *", command: "/usr/local/bin/backup >/var/log/backup-$(date +%F).log"}

@@ -2,6 +2,11 @@ description: |
   services or ports that a zone of firewalld allows, or sources that belong to a zone; now and in the permanent configuration
 
   With source, the services and ports are open only to these addresses, through rich rules. A source alone joins the zone, and leaves any other.
+
+  For pruning, a rule has existed before settle managed it only if it was in the permanent configuration.
+
+  If a run has no ssh connection and the journal has no login of an admin, settle refuses to close ssh to any address that can connect. It
+  still allows blocking one foreign network of at most /16 (IPv6: /32). To move sshd to another port in such a run, set force on firewalld.
 example: |
   - web: {service: [http, https]}
   - app: {port: [8089, 6000-6007, 53/udp]}

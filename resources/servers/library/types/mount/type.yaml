@@ -8,7 +8,7 @@ vars:
   fstype: {type: string, default: auto, pattern: '^[\w.,-]+$', description: "the type of the file system, or swap"}
   options: {type: string, default: defaults, pattern: '^[^\n]+$', description: "the options of mount, separated by commas. Without nofail or noauto, a local file system that fails stops the boot, so settle tries the entry before it writes it. A mount that has more flags than declared, or a tmpfs of another size, is remounted"}
   pass: {type: int, default: 0, description: "the order in which fsck checks it at boot; 0 for never"}
-  mounted: {type: bool, default: true, demand: true, compare: false, description: "with false, only /etc/fstab is managed: settle neither mounts nor unmounts it"}
+  mounted: {type: bool, default: true, demand: true, compare: false, description: "with false, only /etc/fstab is managed: settle neither mounts nor unmounts it, not even in pruning"}
   unmounted: {type: bool, default: false, demand: true, compare: false, description: "keep the entry in /etc/fstab, and unmount it. A boot still mounts it, unless options has noauto"}
   fstab: {type: bool, default: true, demand: true, compare: false, description: "with false, only the mount is managed: /etc/fstab stays as it is. With true, several entries for the mount point are unmet; a change turns the earlier entries into comments, and a removal deletes them all"}
 check:
