@@ -106,7 +106,7 @@ Functions, here and in ${…}: len, string, int, float and version; for numbers 
 
 version ignores a leading v, and understands epochs, as in 1:2.0. A pre-release such as 1.0~x or 1.0a1 sorts before 1.0, as do the suffixes alpha, beta, rc, pre, preview, dev and snapshot. Any other suffix is newer: 9.2p1 sorts after 9.2.
 
-A variable whose value is an unquoted yes, no, on, off, True or FALSE is a boolean here. Comparing it with the quoted word, as in var.x == "no", also works. 0.5, 0644, 1.10, a date and a time are strings. A variable with type: string, and a computed string, always remain strings. type: bool accepts those words.`,
+A variable whose value is an unquoted yes, no, on, off, True or FALSE is a boolean here. Comparing it with the quoted word, as in var.x == "no", also works. 2.5, 0644, 1.10, a date and a time are strings. A variable with type: string, and a computed string, always remain strings. type: bool accepts those words.`,
 		Example: `host.family == "debian" and var.env != "test"`},
 	{Name: "control", Kind: Control, Meaning: "the CCM equivalent of the property when, with conditions under the keys if and unless",
 		More:    `if and unless are conditions like that of when. The resource is for the machine when the condition of if is true and that of unless is false.`,

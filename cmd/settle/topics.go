@@ -114,8 +114,12 @@ func (a *app) openManual() *manual.Manual {
 	}
 	return &manual.Manual{
 		Folders: []manual.Folder{
-			folder("docs", 1), folder("docs/reference", 1), folder("docs/servers", 0.95), folder("docs/types", 1),
-			{FS: fleet.Pages, Weight: 0.7}, folder("docs/upgrading", 0.4),
+			folder("docs", 1),
+			folder("docs/reference", 1),
+			folder("docs/types", 1),
+			folder("docs/servers", 0.95),
+			{FS: fleet.Pages, Weight: 0.7},
+			folder("docs/upgrading", 0.4),
 		},
 		Commands: listCommandNames(), Columns: min(max(cmp.Or(a.columns, 80), 40), 100), Color: a.color,
 	}
