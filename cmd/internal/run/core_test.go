@@ -62,7 +62,7 @@ func TestTheCoreAppliesTheManifestOfTheREADME(t *testing.T) {
 			t.Fatalf("exit %d, want %d and %q:\n%s", code, step.code, step.want, out)
 		}
 	}
-	if page, err := os.ReadFile(filepath.Join(dir, "dist", "index.html")); string(page) != "Hello\n" {
+	if page, err := os.ReadFile(filepath.Join(dir, "index.html")); string(page) != "Hello\n" {
 		t.Errorf("the build has written %q: %v", page, err)
 	}
 }
