@@ -117,7 +117,7 @@ func (a *attempt) walk(ctx context.Context) (err error) {
 	}
 	if a.opts.Journal != nil {
 		opts.Act = a.offerTerminal(ctx, engine.Apply)
-		opts.Journal = a.opts.Journal
+		opts.Journal = rollbackJournal{Journal: a.opts.Journal, owed: a.opts.Memory.OwedValues, runs: a.record.Runs}
 		opts.RemembersState = true
 		opts.HasTerminal = true // an interactive undo must not start while a service is watched; without a terminal, waiting is harmless
 	}
