@@ -106,11 +106,21 @@ type step struct {
 	after    string   // a script that has to succeed
 }
 
+// skipHomesOfHost returns arguments of find. The machine sees the host's homes, in which other programs may write during the test.
+func skipHomesOfHost() string {
+	var args strings.Builder
+	homes, _ := filepath.Glob("/home/*") // the pattern is valid
+	for _, home := range homes {
+		args.WriteString("-path '" + home + "' -prune -o ")
+	}
+	return args.String()
+}
+
 // walk applies each step as a saved plan. A change has to be done after one apply, and a
 // failure must change nothing.
 func (m box) walk(t *testing.T, steps []step) {
 	t.Helper()
-	const accounts = "cat /etc/passwd /etc/group /etc/shadow /etc/gshadow; find /home -printf '%p %i %U %m %C@\n'"
+	accounts := "cat /etc/passwd /etc/group /etc/shadow /etc/gshadow; find /home " + skipHomesOfHost() + "-printf '%p %i %U %m %C@\n'"
 	for _, s := range steps {
 		t.Run(s.name, func(t *testing.T) {
 			if err := os.WriteFile(filepath.Join(m.Share, "step.yaml"), []byte(s.manifest), 0o644); err != nil {
