@@ -35,11 +35,11 @@ var (
 
 // markCode turns plain text into one line of Markdown, with code spans for the words that are code.
 func markCode(text string) string {
-	const beforePattern = "must match "
-	text, pattern, hasPattern := strings.Cut(strings.Join(strings.Fields(text), " "), beforePattern+"^")
+	const beforePattern = "The value must match "
+	text, pattern, hasPattern := strings.Cut(strings.Join(strings.Fields(text), " "), beforePattern)
 	text = plainWord.ReplaceAllStringFunc(text, markWord)
 	if hasPattern {
-		return text + beforePattern + "`^" + pattern + "`"
+		return text + beforePattern + "`" + pattern + "`"
 	}
 	return text
 }
@@ -65,6 +65,7 @@ func TestPlainTextBecomesMarkdown(t *testing.T) {
 		`write [bash, -c], or "# BEGIN x".`:      "write `[bash, -c]`, or `\"# BEGIN x\"`.",
 		`(${join(var.a, " ")} and $(date))`:      "(`${join(var.a, \" \")}` and `$(date)`)",
 		"The value must match ^(a|b)( port .+)$": "The value must match `^(a|b)( port .+)$`",
+		"The value must match .":                 "The value must match `.`",
 		"a `code span` and \"two words\"":        "a `code span` and \"two words\"",
 	} {
 		if got := markCode(text); got != want {

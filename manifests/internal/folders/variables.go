@@ -290,6 +290,9 @@ func describeVariable(v Variable) model.Property {
 		p.Meaning = "whether it must exist"
 	}
 	p.Meaning, p.Example = cmp.Or(p.Meaning, p.Kind.String()), cmp.Or(p.Default, "…")
+	if strings.Contains(p.Default, "${") { // the expression may use the type's variables, which a manifest cannot read
+		p.Example = "…"
+	}
 	if v.IsFile {
 		p.More = strings.TrimSpace(p.More + "\n\nThe value is the path of a file of the project, relative to the manifest. The file is sent over ssh.")
 	}

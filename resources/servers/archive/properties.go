@@ -62,7 +62,7 @@ The old tree is exchanged for the new one in one step, so no reader finds half o
 	{Name: "group", Kind: model.Line, Default: "as the system sets it", Meaning: "group of the archive and everything that is unpacked, by name or number; an existing directory keeps its group, unless purge is set", Example: "app"},
 	{
 		Name: "headers", Kind: model.TextMap, Secret: true, Meaning: "headers of the request, sent to the host of url only; their values are never shown",
-		Example: "Authorization: Bearer ${env.TOKEN}",
+		Example: `{Authorization: "Bearer ${env.TOKEN}"}`,
 	},
 	{Name: "username", Kind: model.Line, Meaning: "user for basic authentication, sent to the host of url only", Example: "deploy"},
 	{Name: "password", Kind: model.Line, Secret: true, Meaning: "password for basic authentication; never shown", Example: "${env.PASSWORD}"},
