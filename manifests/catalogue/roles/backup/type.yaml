@@ -28,7 +28,7 @@ description: |
   at the top of their file system, and a database as DATABASE_old_TIME.
   Each path goes back to the place that it had in the snapshot. The restore names a declared path that the snapshot lacks.
   What exclude covers, mount points, repositories and the files of a database server stay where they are. Of /etc, /home
-  and /root, it restores only the parts that the command names. It loads neither the output of the property dumps
+  and /root, it restores only the parts that the command names. It loads neither the files that the commands under dumps produce
   nor the accounts of a database server.
   If a database server has its files outside /var/lib/postgresql and /var/lib/mysql, list them under exclude.
   One thing is not kept: a damaged table of MariaDB that lies in ibdata1, and has no file of its own, is dropped.
