@@ -155,7 +155,7 @@ func TestSearchAnswersQuestions(t *testing.T) {
 		"refresh guards": "deciding#refreshes", "after a failure": "deciding#what-still-runs-after-a-failure", "action inputs": "action",
 		"output variable": "values#use-one-steps-output-in-the-next", "held": "undo-guide#end-a-hold", "app properties": "app",
 		"remove user": "logins#remove-a-user-who-has-left", "one host": "ssh#apply-to-one-host-only", "removal waits": "removing#why-a-removal-waits",
-		"how do I run a command as another user": "commands#run-as-another-user", "troublesh": "troubleshooting",
+		"how do I run a command as another user": "commands#run-as-another-user", "troublesh": "troubleshooting", "retries": "manifest#tries",
 	} {
 		hits := slices.DeleteFunc(strings.Split(readHelp(t, "help --search "+words), "\n"), func(line string) bool { return strings.HasPrefix(line, " ") })
 		if first := hits[:min(len(hits), 3)]; !slices.Contains(first, want) {

@@ -24,6 +24,7 @@ var synonyms = []string{
 	"confirm prompt", "decrypt encrypt", "create add", "skip exclude", "log output", "rename move", "migrate convert import",
 	"firewall ufw", "update upgrade", "download fetch", "unpack extract", "cancel interrupt", "shell bash", "sudo become",
 	"verbose debug", "pattern glob wildcard", "rebuild rerun", "cwd chdir", "gather fact", "batch serial", "notification alert",
+	"retry tries",
 }
 
 // suffixes make another form of the same word.
