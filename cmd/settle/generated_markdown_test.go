@@ -30,7 +30,9 @@ var (
 	// plainWord matches a word. It includes the spaces inside backquotes, double quotes, braces and brackets.
 	plainWord = regexp.MustCompile("(?:`[^`]*`" + `|"[^"]*"|\{(?:[^{}]|\{[^{}]*\})*\}|\[[^\[\]]*\]|\S)+`)
 	// codeSign matches what shows that a word is code, or what Markdown would take for markup.
-	codeSign = regexp.MustCompile(`[_*$<\\[{~|#=]|^--[a-z]|^"(sudo )?settle[ -]`)
+	codeSign = regexp.MustCompile(`[_*$<\\[{~|#=]|^--[a-z]`)
+	// quotedCommand matches a settle command in the double quotes of plain text.
+	quotedCommand = regexp.MustCompile(`^"((?:sudo )?settle[ -][^"]*)"$`)
 )
 
 // markCode turns plain text into one line of Markdown, with code spans for the words that are code.
@@ -44,7 +46,8 @@ func markCode(text string) string {
 	return text
 }
 
-// markWord makes a code span of a word with a codeSign. The punctuation of the sentence stays outside.
+// markWord makes a code span of a word with a codeSign, or of a quotedCommand without its quotes. The punctuation of the
+// sentence stays outside.
 func markWord(word string) string {
 	code := strings.TrimRight(word, ".,;:")
 	if strings.Count(code, ")") > strings.Count(code, "(") {
@@ -52,6 +55,9 @@ func markWord(word string) string {
 	}
 	if strings.Count(code, "(") > strings.Count(code, ")") {
 		code = strings.TrimPrefix(code, "(")
+	}
+	if command := quotedCommand.FindStringSubmatch(code); command != nil {
+		return strings.Replace(word, code, "`"+command[1]+"`", 1)
 	}
 	if strings.Contains(code, "`") || !codeSign.MatchString(code) {
 		return word
@@ -61,12 +67,13 @@ func markWord(word string) string {
 
 func TestPlainTextBecomesMarkdown(t *testing.T) {
 	for text, want := range map[string]string{
-		"set on_refresh,\nor (with --force).":    "set `on_refresh`, or (with `--force`).",
-		`write [bash, -c], or "# BEGIN x".`:      "write `[bash, -c]`, or `\"# BEGIN x\"`.",
-		`(${join(var.a, " ")} and $(date))`:      "(`${join(var.a, \" \")}` and `$(date)`)",
-		"The value must match ^(a|b)( port .+)$": "The value must match `^(a|b)( port .+)$`",
-		"The value must match .":                 "The value must match `.`",
-		"a `code span` and \"two words\"":        "a `code span` and \"two words\"",
+		"set on_refresh,\nor (with --force).":       "set `on_refresh`, or (with `--force`).",
+		`write [bash, -c], or "# BEGIN x".`:         "write `[bash, -c]`, or `\"# BEGIN x\"`.",
+		`(${join(var.a, " ")} and $(date))`:         "(`${join(var.a, \" \")}` and `$(date)`)",
+		"The value must match ^(a|b)( port .+)$":    "The value must match `^(a|b)( port .+)$`",
+		`run "settle check", or "sudo settle-app".`: "run `settle check`, or `sudo settle-app`.",
+		"The value must match .":                    "The value must match `.`",
+		"a `code span` and \"two words\"":           "a `code span` and \"two words\"",
 	} {
 		if got := markCode(text); got != want {
 			t.Errorf("%q gives %q, want %q", text, got, want)
