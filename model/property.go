@@ -136,7 +136,8 @@ A refresh is owed, and recorded in the journal, from the moment when the publish
 Guards, validate and system programs such as useradd have the same limit, or five minutes with 0.`,
 		Example: "5m"},
 	{Name: "tries", Kind: Count, Default: "1", Meaning: "number of attempts before the resource counts as failed",
-		More:    `settle retries every failure, except when the process could not start. creates and guards are not read again between attempts.`,
+		More: `settle retries a failed attempt if it started a command or changed something, or if the failure may be temporary, as with a download.
+It does not retry a command that could not start. creates and guards are not read again between attempts.`,
 		Example: "3"},
 	{Name: "try_sleep", Kind: Duration, Default: "1s", Meaning: "pause between attempts", Example: "10s"},
 	{Name: "sensitive", Kind: Bool, Default: "false", Meaning: "show *** for its command, guards, stdin, environment and output everywhere. An exec must then set the property command",

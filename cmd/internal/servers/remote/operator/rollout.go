@@ -23,9 +23,9 @@ import (
 // Pace contains the flags for host order, batch size, and when to stop a rollout.
 type Pace struct {
 	Order       []string              `placeholder:"HOST" help:"Finish each of these groups before the next begins. Default: order in the manifest. run ignores that key, and plan waits for a group only with --batch."`
-	Batch       *string               `placeholder:"N" help:"Go N hosts at a time, and stop after a batch with failures. 1,25% begins with one host. Default: for apply and undo, batch in the manifest; otherwise all hosts are one batch, or each group of the order is, and 20 hosts run at once."`
+	Batch       *string               `placeholder:"N" help:"Go N hosts at a time, and stop after a batch with failures. 1,25% begins with one host. Default: for apply and undo, batch in the manifest. Without a batch size, all hosts form one batch, and at most 20 run at once. If there is an order, apply, undo and run make each group a batch."`
 	MaxFailures *project.FailureLimit `placeholder:"N" help:"Go on after a batch in which at most N hosts failed, or a share of it such as 25%. Default: max_failures in the manifest, or 0. run ignores that key, and plan uses it only with --batch."`
-	Unreachable *string               `placeholder:"MODE" enum:"skip,stop" help:"What to do if a host is unreachable: skip the host, or stop the rollout. Default: skip for plan, and unreachable in the manifest for apply and undo; otherwise the host counts as failed. plan stops only with --batch."`
+	Unreachable *string               `placeholder:"MODE" enum:"skip,stop" help:"What to do if a host is unreachable: skip the host, or stop the rollout. Default: skip for plan, and unreachable in the manifest for apply and undo; otherwise the host counts as failed. For plan, --unreachable stop needs --batch."`
 }
 
 // Rollout contains the flags for commands that change hosts. They override the keys under the manifest's `hosts`.
