@@ -21,13 +21,14 @@ func TestNodeAndSftp(t *testing.T) {
 	p.Install(t, "git python3 nodejs npm restic")
 	p.save(t, "hosts.yaml", "user: root\nhosts: [server.example.org]\n")
 	p.save(t, "settle.yaml", "name: server\nhosts: hosts.yaml\nprune: true\ninclude:\n")
+	// sshd's penalties are off: the backup's failed logins come from the admin's address, so sshd would refuse the admin too.
 	p.expect(t, `printf '#!/bin/sh\nSETTLE_IDENTITY=/root/admin exec /share/settle "$@"\n' >/usr/bin/settle; chmod +x /usr/bin/settle
 systemd-id128 new >/etc/machine-id; systemctl restart systemd-journald
 echo "127.0.0.1 $(hostname) server.example.org storage.example.org" >>/etc/hosts
 ssh-keygen -qN '' -t ed25519 -f ~/admin; cp ~/admin.pub .recipients; install -D -m 600 ~/admin.pub ~/.ssh/authorized_keys
 printf 'Host server.example.org\nIdentityFile ~/admin\nStrictHostKeyChecking accept-new\nLogLevel error\n' >~/.ssh/config
 useradd -mp '*' store; install -d -o store ~store/.ssh; install -o store -m 600 ~/admin.pub ~store/.ssh/authorized_keys
-printf 'ListenAddress 127.0.0.1\nMatch User store\nForceCommand internal-sftp\n' >>/etc/ssh/sshd_config
+printf 'ListenAddress 127.0.0.1\nPerSourcePenalties no\nMatch User store\nForceCommand internal-sftp\n' >>/etc/ssh/sshd_config
 systemctl restart systemd-user-sessions ssh`, 0)
 	t.Run("Node.js", p.deployNode)
 	t.Run("sftp", p.backUpOverSftp)
